@@ -327,7 +327,8 @@ orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context)
 
 typedef struct Comparison {
     Visitor visitor;
-    const Peer *peer;
+    const OrrId *member;
+    const Marks *had; /* NULL: the member is new, and should have everything. */
     const Marks *has;
 } Comparison;
 
@@ -339,8 +340,9 @@ visit_lost(OrrLww *self, const Item *item, void *context)
     for (size_t i = 0; i < lww_part_count(&item->value); i++) {
         const OrrStamp *stamp = lww_part(&item->value, i);
 
-        if (!orr_marks_have(with->has, stamp) && (orr_id_equal(&stamp->node, &with->peer->id) ||
-                                                  orr_marks_have(with->peer->seen, stamp))) {
+        if (!orr_marks_have(with->has, stamp) &&
+            (with->had == NULL || orr_id_equal(&stamp->node, with->member) ||
+             orr_marks_have(with->had, stamp))) {
             visit_item(self, item, &with->visitor);
             return;
         }
@@ -352,14 +354,17 @@ orr_lww_items_lost_by(OrrLww *lww, const OrrId *member, OrrBytes token, OrrLwwIt
                       void *context)
 {
     g_autoptr(GArray) has = orr_marks_new();
+    Comparison with = {{visit, context}, member, NULL, has};
 
     for (guint i = 0; i < lww->peers->len; i++) {
-        Comparison with = {{visit, context}, lww_peer_at(lww, i), has};
+        const Peer *peer = lww_peer_at(lww, i);
 
-        if (orr_id_equal(&with.peer->id, member) && read_token(token, has) &&
-            !orr_marks_cover(has, lww->seen)) {
-            orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_lost, &with);
+        if (orr_id_equal(&peer->id, member) && peer->seen->len > 0) {
+            with.had = peer->seen;
         }
+    }
+    if (read_token(token, has) && !orr_marks_cover(has, lww->seen)) {
+        orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_lost, &with);
     }
 }
 

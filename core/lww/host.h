@@ -84,7 +84,7 @@ void orr_lww_hold_items(OrrLww *lww, bool holds);
 
 /* Visits the items with a write that some peer that stays may not have stored. */
 void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
-/* Visits the items with a write that the member was known to have, and that its token lacks. */
+/* Visits the items with a write that the member should have, and that its token lacks. */
 void orr_lww_items_lost_by(OrrLww *lww, const OrrId *member, OrrBytes token,
                            OrrLwwItemFunc visit, void *context);
 

@@ -277,24 +277,6 @@ has_room(const OrrNode *node)
            ORR_PLANTED(&node->config.settings, ANSWERS_ANSWERED);
 }
 
-/* The member hears no other news. It must know which of its mates are forgotten, too, before it
- * lists the data that leave with it. */
-static void
-tell_forgotten(OrrNode *node, const OrrAddress *to, const OrrMember *member, OrrEffects *out)
-{
-    OrrFact facts[ORR_PULSE_FACTS_MAX];
-    size_t count = 0;
-
-    for (const OrrMember *mate = member->shard->mates;
-         mate != NULL && count + 1 < G_N_ELEMENTS(facts); mate = mate->next_mate) {
-        if (mate != member && mate->state == ORR_MEMBER_FORGOTTEN) {
-            facts[count++] = orr_member_fact(mate, node->now.mono_ns);
-        }
-    }
-    facts[count++] = orr_member_fact(member, node->now.mono_ns);
-    orr_gossip_send(node->context.gossip, to, facts, count, out);
-}
-
 /* The member that speaks, or NULL: it may not, or is not known yet. */
 static OrrMember *
 find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, OrrEffects *out)
@@ -310,11 +292,7 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
         }
         refuse(node, from, message, ORR_REFUSAL_FORGOTTEN, "forgotten", out);
         if (deserves_refusal(node, message)) {
-            tell_forgotten(node, from, member, out);
-            if (((member->capabilities | capabilities_in(message)) &
-                 orr_node_self(node)->capabilities & ORR_CAN_QUIESCE) != 0) {
-                orr_stranded_send_summary(node, from, member, out);
-            }
+            orr_stranded_answer(node, from, member, capabilities_in(message), out);
         }
         return NULL;
     }
@@ -538,9 +516,6 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     } else if (message->type == ORR_MESSAGE_LWW_READ ||
                message->type == ORR_MESSAGE_LWW_VERSIONS) {
         orr_reads_on_message(node, peer, message);
-    } else if (message->type == ORR_MESSAGE_QUIESCED &&
-               (message->move.flags & ORR_QUIESCE_HAS_SUMMARY) != 0) {
-        orr_stranded_on_summary(node, peer, &message->move);
     } else if (message->type == ORR_MESSAGE_QUIESCE || message->type == ORR_MESSAGE_QUIESCED) {
         orr_quiesce_on_message(node, peer, message);
     } else if (message->type == ORR_MESSAGE_MOVE_TAKE &&
@@ -649,6 +624,9 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
             refuse(node, from, &message, ORR_REFUSAL_NEEDS_RAFT,
                    "its cluster runs Raft: restart this node with `coordination: raft`", out);
         }
+        return ORR_OK;
+    }
+    if (orr_stranded_take_summary(node, &message, out)) {
         return ORR_OK;
     }
     peer = find_speaker(node, from, &message, out);

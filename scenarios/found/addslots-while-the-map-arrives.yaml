@@ -24,7 +24,7 @@ network:
 timeline:
   - 2s: expect n4 answers SET b 1
   - 3s: join n6
-  - 3.04s: expect n6 answers CLUSTER ADDSLOTS 3300 -> *busy*
+  - 3.04s: expect n6 answers CLUSTER ADDSLOTS 3300 -> ERR
   - 20s: expect n4 answers GET b -> 1
 always:
   - at most one node serves writes of a slot

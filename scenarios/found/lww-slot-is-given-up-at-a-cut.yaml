@@ -20,9 +20,12 @@ cluster:
   shards: {a: n1 n2, b: n3, c: n4}
   settings: {node-timeout: 1s, replication: lww}
 
+network:
+  default: latency 15ms
+
 timeline:
-  - 1s: isolate n2 for 6s
   - 1s: admin n1 CLUSTER DELSLOTS 3300
+  - 1.035s: isolate n2 for 6s
   - 3s: admin n3 CLUSTER ADDSLOTS 3300
   - 9s: expect n3 answers SET {b}k v -> OK
 

@@ -22,4 +22,4 @@ network:
   default: latency 15ms
 timeline:
   - 3s: admin n4 CLUSTER FLUSHSLOTS
-  - 3.01s: expect n4 answers SET b 1 -> CLUSTERDOWN
+  - 3.04s: expect n4 answers SET b 1 -> CLUSTERDOWN

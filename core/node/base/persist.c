@@ -353,11 +353,10 @@ orr_persist_elected(OrrPersist *persist, uint64_t incarnation)
 }
 
 void
-orr_persist_self_forgotten(OrrPersist *persist, bool forgotten)
+orr_persist_self_forgotten(OrrPersist *persist, bool forgotten, bool left_no_writes)
 {
-    uint8_t yes = 1;
-
-    set(persist->state, TAG_SELF_FORGOTTEN, &yes, forgotten ? 1 : 0);
+    set(persist->state, TAG_SELF_FORGOTTEN, &(uint8_t){1}, forgotten ? 1 : 0);
+    set(persist->state, TAG_LEFT_NO_WRITES, &(uint8_t){1}, left_no_writes ? 1 : 0);
 }
 
 bool

@@ -70,6 +70,7 @@ typedef struct OrrSavedState {
     OrrBytes added;        /* facts: new slots that it does not serve yet; lent */
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
+    bool left_no_writes;   /* Its shard then had all its data. */
     bool lacks_seed;       /* See OrrMeets. */
     bool has_old_strays;   /* See OrrStrays. */
     OrrSavedCommit commit;
@@ -112,7 +113,7 @@ void orr_persist_settings(OrrPersist *persist, uint8_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);
 void orr_persist_follows_raft(OrrPersist *persist);
-void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);
+void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten, bool left_no_writes);
 void orr_persist_held(OrrPersist *persist, uint64_t held);
 void orr_persist_last_led(OrrPersist *persist, uint64_t epoch);
 void orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,

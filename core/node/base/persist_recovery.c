@@ -87,6 +87,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
+    saved->left_no_writes = value_of(persist->state, TAG_LEFT_NO_WRITES).rest.size > 0;
     saved->lacks_seed = value_of(persist->state, TAG_LACKS_SEED).rest.size > 0;
     /* Earlier releases store no end of the log with the life. */
     saved->has_old_strays = value_of(persist->state, TAG_OLD_STRAYS).rest.size > 0 ||

@@ -86,7 +86,7 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
         /* An admission ends the ban. The node may apply its FORGET from the log only later. */
         node->role.banned_until = forgotten ? node->role.banned_until : 0;
         node->context.members->change++;
-        orr_persist_self_forgotten(node->persist, forgotten);
+        orr_persist_self_forgotten(node->persist, forgotten, false);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }

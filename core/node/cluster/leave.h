@@ -23,7 +23,7 @@ typedef struct OrrLeaving {
     /* Until then a forgotten node may yet hear that the other members have left with it. */
     OrrTime watches_copies_until;
     bool has_summary;      /* A member has told this forgotten node which data it has. */
-    bool has_listed_all;   /* This forgotten node has listed all its keys, */
+    bool has_listed_all;   /* This forgotten node has listed all that is missing, */
     uint64_t listed_bytes; /* or so many bytes at the end of its stream. */
     OrrDeparture departure;
 } OrrLeaving;

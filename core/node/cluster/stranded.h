@@ -4,16 +4,14 @@
 
 #include "node/internal.h"
 
-/* A QUIESCED with this flag is for orr_stranded_on_summary(). */
-#define ORR_QUIESCE_HAS_SUMMARY 2u
-
 /* This node has just learned that it is forgotten. */
 void orr_stranded_on_forgotten(OrrNode *node, OrrEffects *out);
 /* This node is forgotten, and may just have heard that the other members are, too. */
 void orr_stranded_on_facts(OrrNode *node, OrrEffects *out);
-/* Tells a forgotten member of this node's shard which data the shard has. */
-void orr_stranded_send_summary(OrrNode *node, const OrrAddress *to, const OrrMember *member,
-                               OrrEffects *out);
-void orr_stranded_on_summary(OrrNode *node, OrrMember *peer, const OrrMove *summary);
+/* Answers the probe of a forgotten member, which has announced these capabilities. */
+void orr_stranded_answer(OrrNode *node, const OrrAddress *to, const OrrMember *member,
+                         uint64_t capabilities, OrrEffects *out);
+/* Returns false if the message is no summary. */
+bool orr_stranded_take_summary(OrrNode *node, const OrrMessage *message, OrrEffects *out);
 
 #endif

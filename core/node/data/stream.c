@@ -137,10 +137,11 @@ list_missing(OrrNode *node, const OrrId *member, const OrrMove *summary, OrrEffe
     OrrBranch branch = {.kinship = ORR_KINSHIP_UNRELATED};
     OrrLineage theirs;
 
-    if (member != NULL) {
-        if (summary->epoch != 0 || orr_lineage_decode(summary->body, &theirs) != ORR_OK) {
-            return;
-        }
+    if (member != NULL && node->leaving.has_summary) {
+        return; /* One primary speaks for the whole shard. */
+    }
+    if (member != NULL && summary->epoch == 0 &&
+        orr_lineage_decode(summary->body, &theirs) == ORR_OK) {
         branch = orr_lineage_compare(own, &theirs);
     }
     if (branch.offset == 0 || branch.kinship == ORR_KINSHIP_UNRELATED) {
@@ -148,7 +149,6 @@ list_missing(OrrNode *node, const OrrId *member, const OrrMove *summary, OrrEffe
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
                                   out);
     } else if (branch.offset + node->leaving.listed_bytes < own->offset) {
-        node->leaving.listed_bytes = own->offset - branch.offset;
         orr_replication_lose_after(node->replication, branch.offset, true, out);
     }
 }

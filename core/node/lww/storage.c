@@ -354,28 +354,31 @@ list_unshared(OrrNode *node)
     if (node->role.forgotten && node->leaving.has_listed_all) {
         return;
     }
-    if (node->role.forgotten && orr_copies_are_gone(node)) {
+    /* After a restart the node does not know what the others had. */
+    if (node->role.forgotten &&
+        (orr_copies_are_gone(node) || node->leaving.watches_copies_until == 0)) {
         orr_era_list_missing(node, NULL, NULL, node->out);
     } else {
         orr_lww_unshared_items(node->lww.machine, list_item, node);
     }
 }
 
-/* The versions of a later era say nothing about this one. */
 void
 orr_era_list_missing(OrrNode *node, const OrrId *member, const OrrMove *summary,
                      OrrEffects *out)
 {
     const OrrLwwInside *self = node->lww.inside;
+    bool is_comparable =
+        member != NULL && summary->epoch != 0 && summary->epoch <= self->era.number;
 
     (void)out;
     if (!self->started || self->is_drained) {
         return;
     }
-    if (member == NULL) {
+    if (member == NULL || (!is_comparable && !node->leaving.has_summary)) {
         node->leaving.has_listed_all = true;
         orr_lww_slot_items(node->lww.machine, 0, ORR_KEYSPACE_SLOTS - 1, list_item, node);
-    } else if (summary->epoch != 0 && summary->epoch <= self->era.number) {
+    } else if (is_comparable) {
         orr_lww_items_lost_by(node->lww.machine, member, summary->body, list_item, node);
     }
 }
