@@ -219,8 +219,7 @@ add_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
     add_claim(node, range, &orr_node_self(node)->shard->id, claims);
 }
 
-/* Only the primary gives up a slot of its shard. Any node may take the slots of a dead shard.
- */
+/* Nobody but its owner gives a slot up, or anybody when nobody of the owner's shard is left. */
 static void
 delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
 {
@@ -228,9 +227,8 @@ delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
     OrrSlotsRecord part;
 
     while (orr_slotmap_next(node->context.slotmap, &cursor, range.last, &part) == ORR_OK) {
-        if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id)
-                ? orr_node_is_primary(node)
-                : orr_node_shard_is_dead(node, &part.shard)) {
+        if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id) ||
+            orr_node_shard_is_dead(node, &part.shard)) {
             add_claim(node, part.range, &ORR_ID_NONE, claims);
         }
     }
@@ -311,6 +309,12 @@ propose(OrrCommandContext *context, const GArray *claims)
 
     if (gives_up_own_slots(node, claims) &&
         (splits_a_move(context, claims) || !reaches_all_writers(context))) {
+        return;
+    }
+    /* Scripts for Redis send DELSLOTS to all nodes. The Raft log refuses that of a replica. */
+    if (gives_up_own_slots(node, claims) && !orr_node_is_primary(node) &&
+        !node->context.members->voters_named) {
+        orr_reply_ok(context->reply);
         return;
     }
     decided = orr_cluster_propose(context, &change, NULL);
@@ -432,7 +436,8 @@ orr_cluster_flushslots(OrrCommandContext *context)
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
            ORR_OK) {
-        if (orr_id_equal(&part.shard, &own->id)) {
+        /* A replica has no slots of its own, and may be empty while its primary is not. */
+        if (orr_id_equal(&part.shard, &own->id) && orr_node_is_primary(node)) {
             delete_range(node, part.range, claims);
         }
     }

@@ -90,20 +90,24 @@ orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
     return 0;
 }
 
+void
+orr_node_clear_loss(OrrNode *node, OrrEffects *out)
+{
+    node->emptied.acknowledged = MAX(node->emptied.acknowledged, orr_node_lost_data(node));
+    set_held(node, 0, out);
+}
+
 /* `held` also makes the node wait for its replicas, so it stays until that wait is over. */
 bool
 orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out)
 {
-    uint64_t lost = orr_node_lost_data(node);
-
-    if (lost == 0) {
+    if (orr_node_lost_data(node) == 0) {
         return true;
     }
     if (orr_node_awaits_data(node) && !orr_copies_is_last_member(orr_node_self(node))) {
         return false;
     }
-    node->emptied.acknowledged = MAX(node->emptied.acknowledged, lost);
-    set_held(node, 0, out);
+    orr_node_clear_loss(node, out);
     return true;
 }
 

@@ -28,7 +28,9 @@ uint64_t orr_node_lost_data(const OrrNode *node);
 /* Call it before a replica gives up its data. If it has not followed the present primary yet,
  * it lists the writes that this primary lacks, and returns their size in the stream. */
 uint64_t orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out);
-/* Ends the report of a loss. False: this primary still waits for the data of a replica. */
+/* Ends the report of a loss. */
+void orr_node_clear_loss(OrrNode *node, OrrEffects *out);
+/* An operator asks for that. False: this primary still waits for the data of a replica. */
 bool orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out);
 /* True if the node lacks data that another member of its shard has, or may have. */
 bool orr_node_awaits_data(const OrrNode *node);

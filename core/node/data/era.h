@@ -101,7 +101,7 @@ typedef struct OrrEraKind {
     /* False, with an error in `reply`: a member is out of reach that may still take writes to
      * the shard's slots. NULL: a lease rules that out. */
     bool (*reaches_writers)(const OrrNode *node, OrrReply *reply);
-    /* Says which writes the node has. `era` is 0 for a stream. False: the shard may have more.
+    /* Says which writes the node has. `era` is 0 for a stream. False: it does not serve.
      */
     bool (*summarize)(const OrrNode *node, uint64_t *era, GByteArray *summary);
     /* Puts the writes into the ledger that the member's summary lacks; all if both are NULL. */

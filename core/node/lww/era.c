@@ -465,7 +465,7 @@ follow_era(OrrNode *node, OrrEffects *out)
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
                         (context->data_epoch == era.epoch && context->offset < era.offset) ||
                         (era.epoch != 0 && may_have_other_history(node));
-        orr_node_acknowledge_loss(node, out); /* a mate has the data */
+        orr_node_clear_loss(node, out); /* a mate has the data */
         orr_era_list_stray_writes(node, &era, out);
     }
     enter(node, &era, out);
@@ -558,7 +558,7 @@ end_filling(OrrNode *node, OrrEffects *out)
         orr_era_log(node);
         sync_era(node, out); /* The fetched data are older than `appendfsync` may lose. */
         if (has_source && orr_keyspace_count(node->keyspace) > 0) {
-            orr_node_acknowledge_loss(node, out);
+            orr_node_clear_loss(node, out);
         }
     }
 }

@@ -142,7 +142,7 @@ summarize(const OrrNode *node, uint64_t *era, GByteArray *summary)
 {
     *era = node->lww.inside->era.number;
     orr_array_assign(summary, orr_lww_token(node->lww.machine));
-    return node->lww.inside->started && !orr_node_lww_lacks_data(node);
+    return node->lww.inside->started && node->era.writes != ORR_WRITES_NEVER;
 }
 
 /* Data files */

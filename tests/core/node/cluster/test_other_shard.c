@@ -19,7 +19,7 @@ test_last_copy_refuses_another_primary(void)
 
     box_boot(box, 1);
     box_run(box, 3 * N);
-    T_STR_EQ(box_command(box, 4, replicate), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 4, replicate), "+OK\r\n");
     box_free(box);
 }
 
@@ -48,6 +48,9 @@ test_fields_expire_while_a_replica_changes_its_shard(void)
     Box *box = three_shards(ORR_REPLICATION_ASYNC);
 
     start_six(box);
+    T_STR_EQ(box_ask(box, 1, "SET c new"),
+             "+OK\r\n"); /* The replica has just heard of node 1. */
+    box_run(box, 10 * ORR_NS_PER_MS);
     box_cut(box, 1, 4, true);
     follow(box, 4, 0);
     for (int step = 0; step < 20; step++) {

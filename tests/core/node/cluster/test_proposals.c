@@ -635,8 +635,10 @@ test_all_nodes_can_apply_a_change(void)
 
     for (size_t k = 0; k < G_N_ELEMENTS(LINES); k++) {
         g_autofree char *line = with_ids(box, LINES[k]);
+        size_t asked = k < 2 ? SOURCE_REPLICA : TARGET; /* Only a primary adds slots. */
 
-        late_command(box, SOURCE_REPLICA, line);
+        late.node = box->nodes[asked].node;
+        late_command(box, asked, line);
         apply_everywhere(box);
         T_STR_EQ(box->reply->str, OK);
     }
