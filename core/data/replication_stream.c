@@ -215,7 +215,8 @@ stream_pulse(OrrReplication *self, OrrNow now, const OrrId *sender, uint64_t epo
         epoch != self->epoch) {
         return;
     }
-    if (self->asking == ASKING_FOLLOWS && offset <= self->lineage.offset) {
+    /* A smaller offset may be that of a primary that has lost its data. */
+    if (self->asking == ASKING_FOLLOWS && offset == self->lineage.offset) {
         self->in_sync_ns = now.mono_ns;
     }
     if (self->asking == ASKING_WAITS && !self->told_to_wait) {

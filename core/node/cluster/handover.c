@@ -91,7 +91,8 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
         }
     } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
         if (!node->context.loading && !node->data.disk_failed &&
-            (handover->offset > 0 || orr_node_defers_to(node) == NULL)) {
+            ((handover->offset > 0 && !node->emptied.is_catching_up) ||
+             orr_node_defers_to(node) == NULL)) {
             stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,
                   out);
         }

@@ -346,7 +346,7 @@ settle(OrrNode *node, OrrEffects *out)
     if (orr_node_lww_settle(node, moves_keys, out)) {
         orr_node_lead_or_follow(node, out);
     }
-    if (orr_node_leads(node) && orr_node_lww_must_begin(node)) {
+    if (orr_node_leads(node) && (orr_node_lww_must_begin(node) || !node->role.ready)) {
         orr_node_update_fence(node, out); /* Parked commands run later in this step. */
     }
 }

@@ -258,7 +258,8 @@ to_lww(OrrNode *node)
     return prepared != NULL;
 }
 
-/* The data stay, at offset `base` of no history. So a replica asks for a full copy. */
+/* The data stay, at offset `base` of no history. So a replica asks for a full copy. With 0 they
+ * are incomplete, and are dropped. */
 static void
 to_async(OrrNode *node, uint64_t base)
 {
@@ -281,6 +282,9 @@ to_async(OrrNode *node, uint64_t base)
     g_byte_array_set_size(self->marks, 0);
     g_byte_array_set_size(self->needed, 0);
     node->data.version = orr_keyspace_version(node->keyspace);
+    if (base == 0) {
+        orr_node_empty_keyspace(node);
+    }
     forget_stream(node);
     (void)orr_replication_restore(node->replication, &lineage);
 }
@@ -417,8 +421,14 @@ orr_era_enter(OrrNode *node, const OrrEra *era)
     }
     if (!orr_era_is_lww(era) && node->lww.machine != NULL) {
         uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
+        bool lacks_data = node->lww.inside->filling && !node->lww.inside->refills;
 
-        to_async(node, end + orr_node_is_primary(node));
+        to_async(node, lacks_data ? 0 : end + orr_node_is_primary(node));
+        if (lacks_data) { /* A primary now waits for its replicas, as after a start without
+                             files. */
+            node->role.has_led = node->role.ready = false;
+            orr_node_note_missing_files(node);
+        }
         node->lww.inside->changed_ms = node->context.cluster_ms;
         node->lww.inside->agreed.primary = ORR_ID_NONE;
     }
