@@ -87,6 +87,8 @@ void sim_draw_aim_at(SimDraw *self, unsigned shard);
 /* Lets `{replica}` name one node of that shard, which is a replica at the start if it has any.
  */
 void sim_draw_choose_replica(SimDraw *self, unsigned shard);
+/* Lets `{loser}` name all nodes of that shard but one. */
+void sim_draw_choose_losers(SimDraw *self, unsigned shard);
 /* Swaps `{source}` and `{target}`, so that the next move brings the slots back. */
 void sim_draw_swap_ends(SimDraw *self);
 

@@ -285,6 +285,20 @@ sim_draw_choose_replica(SimDraw *self, unsigned shard)
 }
 
 void
+sim_draw_choose_losers(SimDraw *self, unsigned shard)
+{
+    const SimShardSpec *spec = &self->cluster->shards[shard];
+    unsigned keeper = sim_templates_below(&self->templates, spec->node_count);
+
+    for (unsigned i = 0; i < spec->node_count; i++) {
+        if (i != keeper) {
+            sim_templates_add(&self->templates, "loser", "%s",
+                              self->cluster->nodes[spec->nodes[i]].name);
+        }
+    }
+}
+
+void
 sim_draw_swap_ends(SimDraw *self)
 {
     unsigned target = self->home;

@@ -582,6 +582,31 @@ draw_routine(Timeline *self)
     draw->settle_ms = self->last_ms + 2 * draw->timeout_ms;
 }
 
+/* All members of a shard but one may lose their data, also twice, and refill over slow links.
+ */
+static void
+draw_repeated_losses(Timeline *self, unsigned begin_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    g_autofree char *slow = sim_templates_expand(
+        templates, "bandwidth shard {shard} <-> shard {shard} {1|4|100}Mbit");
+
+    add_lines(self, slow, begin_ms, NULL);
+    for (unsigned i = sim_templates_number(templates, "{2|2|3}"); i > 0; i--) {
+        unsigned down_ms = 1 + draw_span_ms(draw, 2 * draw->timeout_ms);
+        unsigned at_ms = begin_ms + sim_templates_below(templates, 3 * draw->timeout_ms);
+
+        draw_command(self, HUNT_MISHAP, "{loser}", at_ms, down_ms, NULL);
+        for (unsigned k = sim_templates_number(templates, "{0|1|2|3}"); k > 0; k--) {
+            at_ms = draw_near_moment_ms(self);
+            draw_command(self, HUNT_DURING_REFILL, "{member}", MAX(at_ms, begin_ms), down_ms,
+                         NULL);
+        }
+    }
+    draw->settle_ms = self->last_ms + draw_between_ms(draw, 200, 1200);
+}
+
 /* Only one node loses its data, and it does so first. So a copy of the old keys always remains,
  * unless a command destroys it. */
 static void
@@ -600,6 +625,11 @@ draw_mistakes(Timeline *self)
 
     sim_draw_aim_at(draw, shard);
     sim_draw_choose_replica(draw, shard);
+    if ((draw->traits & HUNT_REPLICAS) != 0 && sim_templates_chance(templates, 40)) {
+        sim_draw_choose_losers(draw, shard);
+        draw_repeated_losses(self, begin_ms);
+        return;
+    }
     g_array_append_vals(self->moments, moments, G_N_ELEMENTS(moments));
     if (sim_templates_chance(templates, 70)) {
         draw_command(self, HUNT_LAG, "{{replica}|{replica}|{member}}", begin_ms, lasts_ms,

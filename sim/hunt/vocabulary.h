@@ -115,6 +115,7 @@ typedef enum SimHuntPart {
     HUNT_MISHAP,
     HUNT_MISTAKE,
     HUNT_LATE_MISTAKE,
+    HUNT_DURING_REFILL,
     HUNT_PARTS,
 } SimHuntPart;
 

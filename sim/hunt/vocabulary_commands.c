@@ -470,8 +470,9 @@ static const SimHuntRow returns[] = {
 };
 
 static const SimHuntRow mishaps[] = {
-    {4, "kill {node} losing data" RESTART, HUNT_REPLICAS, 0, HUNT_WIPED, NULL},
-    {3, "kill {node} losing disk" RESTART, HUNT_REPLICAS, 0, HUNT_WIPED | HUNT_LOST_DISK, NULL},
+    {6, "{kill|power off} {node} losing data" RESTART, HUNT_REPLICAS, 0, HUNT_WIPED, NULL},
+    {3, "{kill|power off} {node} losing disk" RESTART, HUNT_REPLICAS, 0,
+     HUNT_WIPED | HUNT_LOST_DISK, NULL},
     {2, "kill {node} losing id" RESTART, HUNT_REPLICAS, 0, NEW_ID, REPLACE},
     {2, "kill {node}" RESTART, 0, 0, 0, NULL},
     {0},
@@ -508,6 +509,27 @@ static const SimHuntRow mistakes[] = {
 /* A replica trusts the last frame of its primary for 0.1 s, so this command comes later. */
 static const SimHuntRow late_mistakes[] = {
     {3, AT_NODE "REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
+    {0},
+};
+
+/* None of these takes old keys from a member, or brings new ones to its shard. */
+static const SimHuntRow during_refills[] = {
+    {6, "{isolate {node}|cut {link}|hold {link}|pause {node}}  for {{lasts}|{election}|{long}}",
+     0, 0, 0, NULL},
+    {5,
+     "stop {{node}|{node}|{node} gracefully|any except {node}}  restart after "
+     "{{lasts}|{election}}",
+     0, 0, 0, NULL},
+    {3, "power off {node}" RESTART, 0, HUNT_UNSYNCED, HUNT_POWER, NULL},
+    {3, AT_NODE "{FAILOVER|FAILOVER|BUMPEPOCH}", 0, 0, 0, NULL},
+    {2, "admin {primary} CLUSTER MIGRATESLOTS SLOTSRANGE {busy-range} NODE {target}",
+     HUNT_SHARDS, 0, HUNT_PLANS, NULL},
+    {4, "admin {members} CONFIG SET active-replica {yes|no}", HUNT_TUNABLE, HUNT_CACHE,
+     BOTH_KINDS, LAST_KIND},
+    {2, "restart {members} with replication={lww|async}", HUNT_TUNABLE, HUNT_CACHE, BOTH_KINDS,
+     LAST_KIND},
+    {2, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
+    {2, FORGET_OLD, HUNT_NEW_IDS, 0, 0, NULL},
     {0},
 };
 
@@ -582,5 +604,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_MISHAP, mishaps, HUNT_MISTAKES},
     {100, HUNT_MISTAKE, mistakes, HUNT_MISTAKES},
     {100, HUNT_LATE_MISTAKE, late_mistakes, HUNT_MISTAKES},
+    {100, HUNT_DURING_REFILL, during_refills, HUNT_MISTAKES},
     {0},
 };
