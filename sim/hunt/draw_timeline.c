@@ -590,7 +590,7 @@ draw_repeated_losses(Timeline *self, unsigned begin_ms)
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
     g_autofree char *slow = sim_templates_expand(
-        templates, "bandwidth shard {shard} <-> shard {shard} {1|4|100}Mbit");
+        templates, "bandwidth shard {shard} <-> shard {shard} {1|1|1|4|100}Mbit");
 
     add_lines(self, slow, begin_ms, NULL);
     for (unsigned i = sim_templates_number(templates, "{2|2|3}"); i > 0; i--) {

@@ -185,7 +185,9 @@ const SimHuntRow sim_hunt_small_fleets[] = {
     {90,
      "old: clients 1  rate 1/s  keys uniform 8  preload 8  only slots {busy-slots}  mix get 1",
      0, HUNT_MAXMEMORY | HUNT_REFUSALS, HUNT_OLD_KEYS, NULL},
-    {100, "spread: clients 1  rate 1/s  keys uniform 60  preload 60  mix get 1{|  value 8kB}",
+    {100,
+     "spread: clients 1  rate 1/s  keys uniform 60  preload 60  mix get 1{|  value 8kB|  value "
+     "20kB}",
      HUNT_MISTAKES | HUNT_OLD_KEYS, 0, 0, NULL},
     {80, "sites: clients 2  asks any member  shared  retries 0  " FEW_KEYS SMALL_MIX, HUNT_LWW,
      0, HUNT_SHARED_KEYS, NULL},

@@ -470,8 +470,9 @@ static const SimHuntRow returns[] = {
 };
 
 static const SimHuntRow mishaps[] = {
-    {6, "{kill|power off} {node} losing data" RESTART, HUNT_REPLICAS, 0, HUNT_WIPED, NULL},
-    {3, "{kill|power off} {node} losing disk" RESTART, HUNT_REPLICAS, 0,
+    {6, "{kill|power off|power off} {node} losing data" RESTART, HUNT_REPLICAS, 0, HUNT_WIPED,
+     NULL},
+    {3, "{kill|power off|power off} {node} losing disk" RESTART, HUNT_REPLICAS, 0,
      HUNT_WIPED | HUNT_LOST_DISK, NULL},
     {2, "kill {node} losing id" RESTART, HUNT_REPLICAS, 0, NEW_ID, REPLACE},
     {2, "kill {node}" RESTART, 0, 0, 0, NULL},
@@ -488,9 +489,13 @@ static const SimHuntRow mistakes[] = {
     {4, AT_NODE "FAILOVER", 0, 0, 0, NULL},
     {2, AT_NODE "{ADDSLOTS {one-slot}|ADDSLOTS {0|8000|16383}|ADDSLOTSRANGE {busy-range}}", 0,
      0, 0, NULL},
-    {2, AT_NODE "FLUSHSLOTS", HUNT_OLD_KEYS, HUNT_THIN_SHARD | HUNT_CACHE, 0, NULL},
+    {2, AT_NODE "FLUSHSLOTS", HUNT_OLD_KEYS, HUNT_THIN_SHARD | HUNT_CACHE | HUNT_LOWEST_ID, 0,
+     NULL},
     {3, AT_NODE "{BUMPEPOCH|SET-CONFIG-EPOCH {0|1|50}}", 0, 0, 0, NULL},
-    {4, "admin {node} {set-slot} NODE " SOMEONE, 0, 0, HUNT_KEY_MOVES, STABLE},
+    {4,
+     "admin {node} except {{source} {set-slot} NODE {source}|{target} {set-slot} NODE "
+     "{target}}",
+     0, 0, HUNT_KEY_MOVES, STABLE},
     {4, "admin {node} {set-slot} {IMPORTING|MIGRATING} " SOMEONE, 0, 0,
      HUNT_KEY_MOVES | HUNT_OPENS_BY_HAND, STABLE},
     {2, AT_NODE "MIGRATESLOTS SLOTSRANGE {busy-range} NODE " SOMEONE, 0, 0, HUNT_PLANS, NULL},
@@ -506,8 +511,10 @@ static const SimHuntRow mistakes[] = {
     {0},
 };
 
-/* A replica trusts the last frame of its primary for 0.1 s, so this command comes later. */
+/* A replica trusts the last frame of its primary for 0.1 s, so REPLICATE comes later. */
 static const SimHuntRow late_mistakes[] = {
+    /* This takes the slot without its keys if all members of its shard have failed by now. */
+    {1, "admin {node} {set-slot} NODE {node}", 0, 0, HUNT_KEY_MOVES | HUNT_FORCED, STABLE},
     {3, AT_NODE "REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
     {0},
 };
