@@ -18,7 +18,9 @@ orr_node_send_handover(OrrNode *node, OrrMessageType type, const OrrMember *to, 
 
     message.handover.shard = orr_node_self(node)->shard->id;
     message.handover.shard_epoch = orr_node_self(node)->shard->epoch;
-    message.handover.offset = node->context.offset;
+    message.handover.offset = node->role.behind
+                                  ? MIN(node->context.offset, node->role.behind_offset)
+                                  : node->context.offset;
     message.handover.lease_ms = orr_lease_length_told(&node->context);
     orr_tell_member(&node->sender, out, to, &message);
 }
@@ -90,7 +92,9 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
             orr_node_send_handover(node, ORR_MESSAGE_HANDOVER_READY, peer, out);
         }
     } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
+        /* This node may have lost data since the primary got its last acknowledgement. */
         if (!node->context.loading && !node->data.disk_failed &&
+            node->context.offset >= handover->offset &&
             ((handover->offset > 0 && !node->emptied.is_catching_up) ||
              orr_node_defers_to(node) == NULL)) {
             stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,
