@@ -1,6 +1,7 @@
 /* handover.c - a living primary gives its shard to a replica. */
 #include "election/fitness.h"
 #include "membership/lease_length.h"
+#include "membership/staleness.h"
 #include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
@@ -11,6 +12,20 @@
 #define FORCE_PATIENCE (500 * ORR_NS_PER_MS)
 #define HANDOVER_AGAIN (50 * ORR_NS_PER_MS) /* until it is asked once more */
 
+/* The successor needs this offset. A primary that is behind says 0 if that replica may lack old
+ * data, too: the replica then waits for fuller ones. */
+static uint64_t
+offered_offset(const OrrNode *node)
+{
+    if (!node->role.behind) {
+        return node->context.offset;
+    }
+    return node->emptied.has_short_log ||
+                   node->role.behind_offset < orr_required_offset(orr_node_self(node)->shard)
+               ? 0
+               : MIN(node->context.offset, node->role.behind_offset);
+}
+
 void
 orr_node_send_handover(OrrNode *node, OrrMessageType type, const OrrMember *to, OrrEffects *out)
 {
@@ -18,9 +33,7 @@ orr_node_send_handover(OrrNode *node, OrrMessageType type, const OrrMember *to, 
 
     message.handover.shard = orr_node_self(node)->shard->id;
     message.handover.shard_epoch = orr_node_self(node)->shard->epoch;
-    message.handover.offset = node->role.behind
-                                  ? MIN(node->context.offset, node->role.behind_offset)
-                                  : node->context.offset;
+    message.handover.offset = offered_offset(node);
     message.handover.lease_ms = orr_lease_length_told(&node->context);
     orr_tell_member(&node->sender, out, to, &message);
 }

@@ -405,13 +405,15 @@ orr_node_is_forgotten(const OrrNode *node)
 }
 
 static bool
-follows_empty_primary(const OrrNode *node)
+has_primary_lost_data(const OrrNode *node)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
 
     return node->era.kind->streams && primary != NULL && orr_member_answers(primary) &&
-           primary->pulse_at != 0 && primary->offset == 0;
+           primary->pulse_at != 0 &&
+           (primary->offset == 0 ||
+            (primary->offset < node->context.offset && node->context.in_sync_ns < 0));
 }
 
 const char *
@@ -435,7 +437,7 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
             return node->role.handover.ready ? "lacks the primary's last writes"
                                              : "the primary has not consented";
         }
-        *awaited = follows_empty_primary(node) ? orr_node_defers_to(node) : NULL;
+        *awaited = has_primary_lost_data(node) ? orr_node_defers_to(node) : NULL;
         return *awaited != NULL ? "another replica may have newer data"
                                 : orr_election_wait_reason(node->election);
     }

@@ -90,14 +90,15 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
     orr_node_begin_log(node, lineage, node->out);
 }
 
-/* A replica leaves the offer of an empty primary to a mate with more data (handover.c). */
+/* A replica may leave the offer of its primary to a mate with more data (handover.c). */
 static bool
 awaits_fuller_replica(const OrrNode *node, uint64_t offset)
 {
     const OrrMember *awaited =
         orr_members_find(node->context.members, &node->role.behind_replica);
 
-    return node->role.behind && node->context.offset == 0 && awaited != NULL &&
+    return node->role.behind && awaited != NULL &&
+           (node->context.offset == 0 || !awaited->probe.disk_failed) &&
            orr_member_answers(awaited) && awaited->offset > offset;
 }
 

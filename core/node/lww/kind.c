@@ -1,4 +1,5 @@
 /* kind.c - the tables of data/era.h through which the lower layers reach lww. */
+#include "lww/host.h"
 #include "lww/member.h"
 #include "node/clients/quiesce.h"
 #include "node/clients/tap.h"
@@ -141,7 +142,7 @@ static bool
 summarize(const OrrNode *node, uint64_t *era, GByteArray *summary)
 {
     *era = node->lww.inside->era.number;
-    orr_array_assign(summary, orr_lww_token(node->lww.machine));
+    orr_array_assign(summary, orr_lww_seen(node->lww.machine));
     return node->lww.inside->started && node->era.writes != ORR_WRITES_NEVER;
 }
 

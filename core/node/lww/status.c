@@ -25,8 +25,12 @@ static OrrBytes
 status_body(OrrNode *node, const OrrLwwMate *mate)
 {
     OrrLwwInside *self = node->lww.inside;
-    OrrBytes token =
-        node->lww.machine != NULL ? orr_lww_token(node->lww.machine) : ORR_BYTES_EMPTY;
+    /* A token also names writes that have overtaken earlier ones. The change to async must know
+     * which writes a quiet member has without a gap. */
+    OrrBytes token = node->lww.machine == NULL ? ORR_BYTES_EMPTY
+                     : (self->flags_told & ORR_ERA_QUIET) != 0
+                         ? orr_lww_seen(node->lww.machine)
+                         : orr_lww_token(node->lww.machine);
     OrrWriter writer;
 
     g_byte_array_set_size(self->scratch,
