@@ -149,7 +149,7 @@ end_voters_change(OrrNode *node, OrrEffects *out)
     OrrMembers *members = node->context.members;
     bool is_ready = members->count >= node->saved.voters &&
                     orr_node_unaware_successor(node) == NULL &&
-                    orr_detector_synced(node->detector);
+                    (orr_detector_synced(node->detector) || orr_node_is_alone(node));
 
     if (is_ready || members->voters_once == 0) { /* FORGET-LOST ends the wait, too. */
         members->voters_once = 0;
