@@ -9,6 +9,7 @@
 
 #define ACK_NS (20 * ORR_NS_PER_MS) /* from an operation to its acknowledgement, at most */
 #define RESEND_NS ORR_NS_PER_S
+#define CHEAP_SIZE (16u << 10) /* So many bytes may be repeated needlessly. */
 #define WINDOW_SIZE (1u << 20) /* bytes on their way to one peer */
 #define HEAD_SIZE_MAX 64u      /* of a message, before the operations */
 #define BACKLOG_SIZE_MAX (1u << 30)
@@ -234,6 +235,16 @@ orr_lww_ask_acks(OrrLww *lww, OrrNow now)
     }
 }
 
+/* Further copies would fill a slow link for good. The link keeps the order, so the last copy
+ * has left it when the peer has answered a later heartbeat. */
+static bool
+may_fill_link(const OrrLww *self, const Peer *peer)
+{
+    return peer->answered_at <= peer->moved_at &&
+           begin_of(self, first_after(self, peer->sent)) >
+               begin_of(self, first_after(self, peer->acked)) + CHEAP_SIZE;
+}
+
 void
 orr_lww_acknowledge(OrrLww *self, Peer *peer, Mark acked, bool repeat)
 {
@@ -245,7 +256,8 @@ orr_lww_acknowledge(OrrLww *self, Peer *peer, Mark acked, bool repeat)
     if (acked >= self->backlog.start) {
         peer->position = self->backlog.position + first_after(self, acked);
     }
-    if (repeat || peer->sent < acked || self->now.mono_ns - peer->moved_at >= RESEND_NS) {
+    repeat |= self->now.mono_ns - peer->moved_at >= RESEND_NS;
+    if (peer->sent < acked || (repeat && !may_fill_link(self, peer))) {
         peer->sent = acked; /* the rest was lost or refused */
     }
     send_to(self, peer);
