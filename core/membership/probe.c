@@ -20,7 +20,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
 
     pulse->current_epoch = context->current_epoch;
     pulse->shard_epoch = self->shard->epoch;
-    pulse->offset = context->offset;
+    pulse->offset = orr_offset_in_history(context);
     pulse->members_digest = orr_members_digest(context->members);
     if (context->members->departed_count > 0 &&
         context->members->departures != context->members->departures_kept) {

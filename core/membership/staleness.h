@@ -26,6 +26,19 @@ orr_require_offset(OrrShard *shard, uint64_t offset)
     shard->primary_lacks_required = false;
 }
 
+/* How far this node has the shard's present history. A replica may have later writes of a
+ * former primary, which do not count. Only a node without data has 0. */
+static inline uint64_t
+orr_offset_in_history(const OrrContext *context)
+{
+    const OrrMember *self = context->members->self;
+    uint64_t shared = self->shard->start_offset > 0 ? self->shard->start_offset : 1;
+    bool has_old_tail = context->data_epoch != 0 && context->data_epoch < self->shard->since &&
+                        context->offset > shared && !orr_member_is_primary(self);
+
+    return has_old_tail ? shared : context->offset;
+}
+
 /* True if the member lacked the required offset when it was last heard. */
 static inline bool
 orr_member_is_stale(const OrrMember *member)

@@ -74,7 +74,7 @@ orr_node_defers_to(const OrrNode *node)
 
         if (mate != self && !orr_member_is_primary(mate) && orr_member_counts(mate) &&
             mate->role != ORR_ROLE_WITNESS &&
-            (is_silent || mate->offset > node->context.offset)) {
+            (is_silent || mate->offset > orr_offset_in_history(&node->context))) {
             return mate;
         }
     }

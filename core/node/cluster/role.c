@@ -80,9 +80,13 @@ orr_node_lacks_old_data(const OrrNode *node)
 static bool
 may_have_lost_data(const OrrNode *node, const OrrMember *mate)
 {
+    /* It has won its epoch with an earlier disk, and has since copied from a former primary. */
+    bool has_older_copy = !node->context.rebooted && !node->role.promoted &&
+                          node->context.offset > 0 && orr_node_self(node)->shard->since > 1;
+
     return ((node->emptied.held != 0 && node->context.offset == 0) ||
             orr_node_lacks_old_data(node) ||
-            (node->emptied.has_short_log && node->era.kind->streams &&
+            ((node->emptied.has_short_log || has_older_copy) && node->era.kind->streams &&
              !orr_node_may_lose_data(node))) &&
            mate->pulse_at == 0 && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
 }

@@ -92,11 +92,16 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
 
 /* A replica may leave the offer of its primary to a mate with more data (handover.c). */
 static bool
-awaits_fuller_replica(const OrrNode *node, uint64_t offset)
+awaits_fuller_replica(const OrrNode *node, const OrrId *replica, uint64_t offset)
 {
+    const OrrMember *asker = orr_members_find(node->context.members, replica);
     const OrrMember *awaited =
         orr_members_find(node->context.members, &node->role.behind_replica);
 
+    if (asker != NULL &&
+        asker->pulse_at != 0) { /* Its probes leave out writes of a former primary. */
+        offset = MIN(offset, asker->offset);
+    }
     return node->role.behind && awaited != NULL &&
            (node->context.offset == 0 || !awaited->probe.disk_failed) &&
            orr_member_answers(awaited) && awaited->offset > offset;
@@ -122,7 +127,7 @@ on_behind(void *context, const OrrId *replica, uint64_t offset)
         orr_context_trace(&node->context, node->out, &trace);
         node->role.handover.until = node->now.mono_ns;
     }
-    if (!awaits_fuller_replica(node, offset)) {
+    if (!awaits_fuller_replica(node, replica, offset)) {
         node->role.behind_replica = *replica;
         node->role.behind_offset = offset;
     }
