@@ -6,6 +6,8 @@
 
 #define GIVE_UP_NS                                                                             \
     (5 * ORR_NS_PER_S) /* after a request, if no heartbeat tells that it is lost */
+#define DOUBLINGS_MAX                                                                          \
+    4u /* That wait doubles, because a large value may take longer to arrive. */
 #define RETRY_NS (ORR_NS_PER_S / 2)
 /* Operations of a third member that a peer has should arrive from their writer in this time. */
 #define RELAY_NS (3 * ORR_NS_PER_S / 2)
@@ -37,7 +39,7 @@ send_request(OrrLww *self, const Peer *peer)
     self->compare.sync.round_trips++;
     self->compare.waits = true;
     self->compare.asked_at = self->now.mono_ns;
-    self->compare.next_at = self->now.mono_ns + GIVE_UP_NS;
+    self->compare.next_at = self->now.mono_ns + (GIVE_UP_NS << self->compare.timeouts);
     orr_lww_send_message(self, peer);
 }
 
@@ -253,6 +255,7 @@ finish(OrrLww *self, Peer *peer)
     orr_marks_join(self->floor, self->compare.their_floor);
     self->beat_at = self->now.mono_ns;
     self->view.comparisons++;
+    self->compare.timeouts = 0;
     orr_lww_note_refill(self, peer);
     if (self->compare.sync.cause == ORR_LWW_REBUILD) {
         orr_lww_inherit_evictions(self, peer);
@@ -489,6 +492,7 @@ orr_lww_compare_step(OrrLww *self)
         Peer *peer = orr_lww_find_peer(self, &compare->sync.peer);
 
         if (peer == NULL || compare->waits) {
+            compare->timeouts = MIN(compare->timeouts + 1, DOUBLINGS_MAX);
             end(self, peer, false);
         } else {
             go_on(self, peer);

@@ -161,12 +161,13 @@ typedef struct Compare {
     CompareStage stage;
     OrrLwwSync sync; /* so far */
     OrrTime began_at;
-    uint64_t request; /* the number of the last one */
-    bool waits;       /* for its reply */
-    OrrTime asked_at; /* when it left */
-    OrrTime next_at;  /* the next request, or giving up */
-    OrrTime due_at;   /* the next comparison in the background */
-    Marks *theirs;    /* the peer's `seen` when it answered first */
+    uint64_t request;  /* the number of the last one */
+    bool waits;        /* for its reply */
+    OrrTime asked_at;  /* when it left */
+    unsigned timeouts; /* So many requests have timed out since a comparison succeeded. */
+    OrrTime next_at;   /* the next request, or giving up */
+    OrrTime due_at;    /* the next comparison in the background */
+    Marks *theirs;     /* the peer's `seen` when it answered first */
     Marks *their_floor;
     size_t at;        /* COMPARE_FETCHING: the next difference; COMPARE_ALL: the next slot */
     bool continues;   /* the peer has more for the last request */

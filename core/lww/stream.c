@@ -236,11 +236,12 @@ orr_lww_ask_acks(OrrLww *lww, OrrNow now)
 }
 
 /* Further copies would fill a slow link for good. The link keeps the order, so the last copy
- * has left it when the peer has answered a later heartbeat. */
+ * has left it when the peer has answered a later heartbeat. The peer ignores all copies while
+ * this member needs a rebuild. */
 static bool
 may_fill_link(const OrrLww *self, const Peer *peer)
 {
-    return peer->answered_at <= peer->moved_at &&
+    return (peer->answered_at <= peer->moved_at || lww_is_below_floor(self, peer)) &&
            begin_of(self, first_after(self, peer->sent)) >
                begin_of(self, first_after(self, peer->acked)) + CHEAP_SIZE;
 }

@@ -24,6 +24,6 @@ timeline:
   - 6s: expect n5 answers SETRANGE {b}T 900000 x, INCR {b}C
   - 16s: expect n4 answers SET {b}O 1
   - 30s: forget n5 on n2
-  - 79s: bandwidth n5 <-> n4 n6 2Mbit
+  - 79s: bandwidth n5 <-> n4 n6 1Mbit
   - 80.1s: meet n5 via n2
   - 140s: expect n5 n4 answer GET {b}C -> 1, GET {b}O -> 1
