@@ -181,12 +181,13 @@ epoch_of_last_write(const OrrLineage *lineage)
 }
 
 /* A primary that has lost its disk may have copied an older history before it heard of its own
- * epoch. The asker then has writes of that epoch, and the primary has none. */
+ * epoch. The asker has then followed that epoch, and has later writes than the primary. */
 static bool
 lost_own_epoch(const OrrReplication *self, const OrrLineage *asker)
 {
     return epoch_of_last_write(&self->lineage) < self->epoch &&
-           epoch_of_last_write(asker) >= self->epoch;
+           epoch_of_last_write(&self->lineage) < epoch_of_last_write(asker) &&
+           orr_lineage_newest(asker)->epoch >= self->epoch;
 }
 
 static Verdict

@@ -95,6 +95,11 @@ stream_follow(OrrReplication *self, OrrNow now, const OrrId *primary, const OrrA
     if (same) {
         return;
     }
+    /* The node has writes that the new primary lacks. It may have been in step with a deposed
+     * primary for any time, and the histories may have parted long before `start_offset`. */
+    if (!orr_id_equal(&self->primary, primary) && self->lineage.offset > start_offset) {
+        self->in_sync_ns = -1;
+    }
     stream_rest(self);
     orr_replication_expect_replicas(self);
     self->role = ORR_REPLICATION_FOLLOWING;

@@ -26,17 +26,25 @@ orr_require_offset(OrrShard *shard, uint64_t offset)
     shard->primary_lacks_required = false;
 }
 
-/* How far this node has the shard's present history. A replica may have later writes of a
- * former primary, which do not count. Only a node without data has 0. */
+/* The offset that counts for a node with writes of a former primary beyond the start of this
+ * epoch. It ranks below a true copy, because earlier failovers may have ended its history. Only
+ * a node without data has 0. */
+static inline uint64_t
+orr_offset_of_old_tail(const OrrShard *shard)
+{
+    return shard->start_offset > 1 ? shard->start_offset - 1 : 1;
+}
+
+/* How far this node has the shard's present history. */
 static inline uint64_t
 orr_offset_in_history(const OrrContext *context)
 {
     const OrrMember *self = context->members->self;
-    uint64_t shared = self->shard->start_offset > 0 ? self->shard->start_offset : 1;
     bool has_old_tail = context->data_epoch != 0 && context->data_epoch < self->shard->since &&
-                        context->offset > shared && !orr_member_is_primary(self);
+                        context->offset > self->shard->start_offset &&
+                        !orr_member_is_primary(self);
 
-    return has_old_tail ? shared : context->offset;
+    return has_old_tail ? orr_offset_of_old_tail(self->shard) : context->offset;
 }
 
 /* True if the member lacked the required offset when it was last heard. */

@@ -17,13 +17,17 @@
 static uint64_t
 offered_offset(const OrrNode *node)
 {
+    uint64_t required = orr_required_offset(orr_node_self(node)->shard);
+
     if (!node->role.behind) {
         return node->context.offset;
     }
-    return node->emptied.has_short_log ||
-                   node->role.behind_offset < orr_required_offset(orr_node_self(node)->shard)
+    if (node->role.behind_offset < node->context.offset) { /* The histories differ. */
+        return node->role.behind_offset;
+    }
+    return node->emptied.has_short_log || node->role.behind_offset < required
                ? 0
-               : MIN(node->context.offset, node->role.behind_offset);
+               : node->context.offset;
 }
 
 void
@@ -65,7 +69,8 @@ orr_node_defers_to(const OrrNode *node)
     const OrrMember *self = orr_node_self(node);
 
     if (node->context.offset == 0 ? node->emptied.held == 0
-                                  : orr_fitness_of_self(&node->context) == ORR_STANDING_YES) {
+                                  : orr_fitness_of_self(&node->context) == ORR_STANDING_YES &&
+                                        node->context.data_epoch >= self->shard->since) {
         return NULL;
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {

@@ -108,8 +108,9 @@ offset_in_own_epoch(const OrrNode *node)
     const OrrHistory *last =
         orr_lineage_last_written(orr_replication_lineage(node->replication));
 
-    return last != NULL && last->epoch < shard->epoch && !node->role.promoted
-               ? MIN(node->context.offset, shard->start_offset)
+    return last != NULL && last->epoch < shard->epoch && !node->role.promoted &&
+                   node->context.offset > shard->start_offset
+               ? orr_offset_of_old_tail(shard)
                : node->context.offset;
 }
 
