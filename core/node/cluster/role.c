@@ -571,6 +571,8 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     node->role.followed.address = address;
     node->role.followed.was_primary = orr_node_is_primary(node);
     orr_node_lead_or_follow(node, out);
+    /* An election may be planned in this step, and must know the age of the data. */
+    node->context.in_sync_ns = node->era.kind->state(node).in_sync_ns;
 }
 
 void
