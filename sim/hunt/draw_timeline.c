@@ -640,9 +640,6 @@ draw_mistakes(Timeline *self)
         SimHuntPart part = sim_templates_chance(templates, 75) ? HUNT_MISTAKE : HUNT_OPERATION;
         unsigned at_ms = draw_near_moment_ms(self);
 
-        if (at_ms >= begin_ms + 200 && sim_templates_chance(templates, 10)) {
-            part = HUNT_LATE_MISTAKE;
-        }
         draw_command(self, part, "{{member}|{member}|{any-node}}", MAX(at_ms, begin_ms + 1),
                      down_ms, NULL);
     }

@@ -114,7 +114,6 @@ typedef enum SimHuntPart {
     HUNT_RETURN,
     HUNT_MISHAP,
     HUNT_MISTAKE,
-    HUNT_LATE_MISTAKE,
     HUNT_DURING_REFILL,
     HUNT_PARTS,
 } SimHuntPart;

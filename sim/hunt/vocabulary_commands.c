@@ -483,7 +483,7 @@ static const SimHuntRow mishaps[] = {
 #define SOMEONE "{{node}|{member}|{any-member}}"
 #define STABLE "admin primaries {set-slot} STABLE"
 
-/* None of these commands asks to give up data. A node carries each out safely, or refuses it.
+/* A node carries each of these commands out safely or refuses it, unless the row says more.
  */
 static const SimHuntRow mistakes[] = {
     {4, AT_NODE "FAILOVER", 0, 0, 0, NULL},
@@ -508,11 +508,6 @@ static const SimHuntRow mistakes[] = {
      NULL},
     {2, "forget old ids on {node}", HUNT_NEW_IDS, 0, 0, NULL},
     {2, "join {spare}{| as replica of shard {shard}}", HUNT_SPARES, 0, 0, NULL},
-    {0},
-};
-
-/* A replica trusts the last frame of its primary for 0.1 s, so REPLICATE comes later. */
-static const SimHuntRow late_mistakes[] = {
     /* This takes the slot without its keys if all members of its shard have failed by now. */
     {1, "admin {node} {set-slot} NODE {node}", 0, 0, HUNT_KEY_MOVES | HUNT_FORCED, STABLE},
     {3, AT_NODE "REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
@@ -610,7 +605,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_ONE_WAY_CUT, one_way_cuts, HUNT_LWW | HUNT_REPLICAS},
     {100, HUNT_MISHAP, mishaps, HUNT_MISTAKES},
     {100, HUNT_MISTAKE, mistakes, HUNT_MISTAKES},
-    {100, HUNT_LATE_MISTAKE, late_mistakes, HUNT_MISTAKES},
     {100, HUNT_DURING_REFILL, during_refills, HUNT_MISTAKES},
     {0},
 };
