@@ -354,15 +354,10 @@ orr_lww_items_lost_by(OrrLww *lww, const OrrId *member, OrrBytes token, OrrLwwIt
                       void *context)
 {
     g_autoptr(GArray) has = orr_marks_new();
-    Comparison with = {{visit, context}, member, NULL, has};
+    const Peer *peer = orr_lww_find_peer(lww, member);
+    const Marks *had = peer != NULL && peer->seen->len > 0 ? peer->seen : NULL;
+    Comparison with = {{visit, context}, member, had, has};
 
-    for (guint i = 0; i < lww->peers->len; i++) {
-        const Peer *peer = lww_peer_at(lww, i);
-
-        if (orr_id_equal(&peer->id, member) && peer->seen->len > 0) {
-            with.had = peer->seen;
-        }
-    }
     if (read_token(token, has) && !orr_marks_cover(has, lww->seen)) {
         orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_lost, &with);
     }

@@ -92,7 +92,7 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
 
 /* A replica may leave the offer of its primary to a mate with more data (handover.c). */
 static bool
-awaits_fuller_replica(const OrrNode *node, const OrrId *replica, uint64_t offset)
+has_better_successor(const OrrNode *node, const OrrId *replica, uint64_t offset)
 {
     const OrrMember *asker = orr_members_find(node->context.members, replica);
     const OrrMember *awaited =
@@ -127,7 +127,7 @@ on_behind(void *context, const OrrId *replica, uint64_t offset)
         orr_context_trace(&node->context, node->out, &trace);
         node->role.handover.until = node->now.mono_ns;
     }
-    if (!awaits_fuller_replica(node, replica, offset)) {
+    if (!has_better_successor(node, replica, offset)) {
         node->role.behind_replica = *replica;
         node->role.behind_offset = offset;
     }
