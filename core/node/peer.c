@@ -184,7 +184,9 @@ own_record(const OrrMessage *message, OrrMemberRecord *record)
 static uint64_t
 capabilities_in(const OrrMessage *message)
 {
-    OrrBytes facts = message->pulse.facts;
+    bool has_pulse = message->type == ORR_MESSAGE_PING || message->type == ORR_MESSAGE_PONG ||
+                     message->type == ORR_MESSAGE_MEET;
+    OrrBytes facts = has_pulse ? message->pulse.facts : ORR_BYTES_EMPTY;
     OrrFact fact;
 
     while (orr_fact_next(&facts, &fact) == ORR_OK) {
