@@ -10,6 +10,7 @@
 #ifndef ORR_NODE_ERA_H
 #define ORR_NODE_ERA_H
 
+#include <glib.h>
 #include <orrery/keyspace.h>
 #include <orrery/ledger.h>
 #include <orrery/log.h>
