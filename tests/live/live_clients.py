@@ -42,6 +42,13 @@ WHILE_IT_DIES = {
     "ioredis": r".*(Connection is closed|ECONNREFUSED|ECONNRESET|Failed to refresh slots cache|CLUSTERDOWN|Too many Cluster redirections)",
     "hiredis": r"(Server closed the connection|Connection refused|Connection reset by peer|CLUSTERDOWN)",
 }
+# The protocol gives this answer to MSET and MGET in a half-moved slot, and node-redis leaves the retry to its user.
+WHILE_SLOTS_MOVE = {"node-redis": r"\w+ TRYAGAIN Multiple keys request during rehashing of slot$"}
+
+
+def is_expected(kind, when, text):
+    pattern = {"failover": WHILE_IT_DIES, "reshard": WHILE_SLOTS_MOVE}.get(when, {}).get(kind)
+    return pattern is not None and re.match(pattern, text)
 
 
 class Client:
@@ -90,7 +97,7 @@ class Client:
     def report_load(self, killed_at):
         told = {when: dict(collections.Counter(texts)) for when, texts in self.errors.items()}
         unexpected = [(when, text) for when, texts in self.errors.items() for text in texts
-                      if when != "failover" or not re.match(WHILE_IT_DIES[self.kind], text)]
+                      if not is_expected(self.kind, when, text)]
         lost = [text.split() for text in self.said("lost")]
         missing = [key for at, key in lost if not killed_at - UNREPLICATED <= float(at) <= killed_at]
         held = self.said("held")
