@@ -95,7 +95,8 @@ const SimHuntRow sim_hunt_machines[] = {
     /* Writes are under way for longer, and some nodes hear of a command before others. */
     {60, "network.default: latency {normal 20ms 5ms|uniform 1ms 30ms}", HUNT_ROUTINE, 0, 0,
      NULL},
-    {70, "disk.default: sync exp {1|1|2|10}ms  torn {0|50|100}%", 0, 0, 0, NULL},
+    {70, "disk.default: sync exp {1|1|2|10}ms  torn {0|50|100}%  unordered {0|50|50|100}%", 0,
+     0, 0, NULL},
     {1, "disk.default: sync exp 1ms  bitrot 10%", 0, HUNT_ROUTINE | HUNT_MISTAKES, 0, NULL},
     {25, "clocks.default: skew uniform -50ms 50ms{|  drift normal 0ppm 100ppm}", 0, 0, 0, NULL},
     {4, "store.db: capacity 500/s  latency exp 5ms", 0, HUNT_SMALL, 0, NULL},

@@ -53,6 +53,19 @@ static const SimHuntRow power[] = {
     {0},
 };
 
+#define KEEPS_WRITE " write at byte 99999999" RESTART
+
+/* The power fails just after a write. On an `unordered` disk, earlier writes to other files may
+ * be lost all the same. */
+static const SimHuntRow last_writes[] = {
+    {8, "tear {who} next {state|state|state|config|log|snapshot|snapshot}" KEEPS_WRITE, 0, 0,
+     HUNT_POWER, NULL},
+    {3, "tear shard {shard} next {state|snapshot}" KEEPS_WRITE, 0, 0, HUNT_POWER, NULL},
+    {3, "tear {node} next snapshot" KEEPS_WRITE "; admin {node} BGSAVE", 0, 0, HUNT_POWER,
+     NULL},
+    {0},
+};
+
 static const SimHuntRow stalls[] = {
     {4, "pause {who}{|| asleep}" FOR, 0, 0, 0, NULL},
     {2, "slow {who} cpu x{10|50|200} disk x{2|20}" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
@@ -606,5 +619,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_MISHAP, mishaps, HUNT_MISTAKES},
     {100, HUNT_MISTAKE, mistakes, HUNT_MISTAKES},
     {100, HUNT_DURING_REFILL, during_refills, HUNT_MISTAKES},
+    {15, HUNT_FAULT, last_writes, 0},
     {0},
 };

@@ -49,6 +49,10 @@ const SimRow sim_grammar_clauses[] = {
     {K SIM_CLAUSE_TORN, SIM_CONTEXT_DISK, "torn <amount:percent>",
      "Probability that a power cut leaves part of the last unsynced write", "torn 50%", 0,
      NULL},
+    {K SIM_CLAUSE_UNORDERED, SIM_CONTEXT_DISK, "unordered <amount:percent>",
+     "Probability that a power cut keeps the unsynced writes of some files, and loses earlier "
+     "ones of others",
+     "unordered 50%", 0, NULL},
     {K SIM_CLAUSE_BITROT, SIM_CONTEXT_DISK, "bitrot <amount:percent>",
      "Probability that a file has a flipped bit when a node reads it at its start", "bitrot 0",
      0, NULL},

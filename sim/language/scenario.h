@@ -129,16 +129,18 @@ enum {
     SIM_DISKRULE_BITROT = 1u << 2,
     SIM_DISKRULE_SIZE = 1u << 3,
     SIM_DISKRULE_BANDWIDTH = 1u << 4,
+    SIM_DISKRULE_UNORDERED = 1u << 5,
 };
 
 typedef struct SimDiskSpec {
     const SimTarget *who; /* NULL: the default */
     unsigned given;
-    SimDist sync;        /* one sync takes so long, ns */
-    uint32_t torn_ppm;   /* an unsynced write is torn, rather than absent, after a power cut */
-    uint32_t bitrot_ppm; /* a file read at boot has one bit wrong */
-    int64_t size;        /* bytes; 0: no limit */
-    int64_t bandwidth;   /* bytes/s; 0: no limit */
+    SimDist sync;      /* one sync takes so long, ns */
+    uint32_t torn_ppm; /* an unsynced write is torn, rather than absent, after a power cut */
+    uint32_t unordered_ppm; /* See SimDiskModel. */
+    uint32_t bitrot_ppm;    /* a file read at boot has one bit wrong */
+    int64_t size;           /* bytes; 0: no limit */
+    int64_t bandwidth;      /* bytes/s; 0: no limit */
     unsigned rank;
     SimWhere where;
 } SimDiskSpec;

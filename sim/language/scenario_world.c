@@ -266,6 +266,10 @@ take_disk(const SimSentence *out, void *into)
         rule->given |= SIM_DISKRULE_TORN;
         rule->torn_ppm = (uint32_t)amount;
         break;
+    case SIM_CLAUSE_UNORDERED:
+        rule->given |= SIM_DISKRULE_UNORDERED;
+        rule->unordered_ppm = (uint32_t)amount;
+        break;
     case SIM_CLAUSE_BITROT:
         rule->given |= SIM_DISKRULE_BITROT;
         rule->bitrot_ppm = (uint32_t)amount;

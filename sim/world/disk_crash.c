@@ -245,21 +245,31 @@ sim_disk_take_harm(SimHostDisk *disk)
     return harm;
 }
 
+static bool
+draw_unordered(SimHostDisk *disk)
+{
+    return disk->model.unordered_ppm > 0 &&
+           sim_disk_draw(disk, disk->next_number++, DRAW_CRASH) % PPM <
+               disk->model.unordered_ppm;
+}
+
 void
 sim_disk_power_cut(SimHostDisk *disk, OrrTime now_ns, const SimPowerCut *cut)
 {
+    bool is_unordered = draw_unordered(disk);
+
     disk->harm = MAX(disk->harm, SIM_HARM_UNSYNCED);
     for (unsigned i = 0; i < disk->files->len; i++) {
         disk->harm = sim_disk_file_at(disk, i)->lied_of ? SIM_HARM_SYNCED : disk->harm;
     }
     sim_disk_write_until(disk, now_ns);
     if (cut->mode == SIM_POWER_TEAR || cut->mode == SIM_POWER_LOSE) {
-        finish_writes(disk, now_ns, false); /* the write in flight is what is torn or lost */
+        finish_writes(disk, now_ns, is_unordered); /* These writes are torn, kept or lost. */
     }
     if (cut->mode == SIM_POWER_TEAR_AT) {
         tear_at(disk, cut);
     }
-    crash_files(disk, cut->mode);
+    crash_files(disk, is_unordered ? SIM_POWER_REORDER : cut->mode);
     forget_waiting(disk);
     memset(disk->newest, 0, sizeof disk->newest);
 }

@@ -302,9 +302,13 @@ sim_faults_on_store(SimWorld *world, SimHost *host, const SimDiskOp *op)
     (void)sim_disk_submit(host->disk, world->now_ns, op);
     cut.keep_size =
         tear->byte_given ? tear->byte : (size_t)orr_rng_below(&tear->rng, op->bytes.size + 1);
-    g_snprintf(what, sizeof what, "at byte %zu of %zu of a write", cut.keep_size,
-               op->bytes.size);
+    g_snprintf(what, sizeof what, "at byte %zu of %zu of a write",
+               MIN(cut.keep_size, op->bytes.size), op->bytes.size);
     sim_host_kill(host, true);
+    if (sim_disk_model(host->disk)->unordered_ppm > 0 &&
+        sim_disk_forgets_promises(host->disk)) {
+        world->listener->on_wiped(host);
+    }
     sim_disk_power_cut(host->disk, world->now_ns, &cut);
     die_at(world, host, tear, what);
     world->torn_writes++;

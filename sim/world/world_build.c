@@ -256,6 +256,8 @@ disk_rule(SimWorld *world, uint32_t host)
                 rule.sync_latency = sim_distribution_of(&spec->sync);
             }
             rule.torn_ppm = spec->given & SIM_DISKRULE_TORN ? spec->torn_ppm : rule.torn_ppm;
+            rule.unordered_ppm =
+                spec->given & SIM_DISKRULE_UNORDERED ? spec->unordered_ppm : rule.unordered_ppm;
             rule.bitrot_ppm =
                 spec->given & SIM_DISKRULE_BITROT ? spec->bitrot_ppm : rule.bitrot_ppm;
             if (spec->given & SIM_DISKRULE_SIZE) {
