@@ -14,7 +14,7 @@
 typedef enum SnapshotState {
     SNAPSHOT_NONE,
     SNAPSHOT_WRITING,
-    SNAPSHOT_ENDING, /* its last piece is under way */
+    SNAPSHOT_ENDING, /* Its last piece waits for a sync of the log, or is under way. */
 } SnapshotState;
 
 struct OrrLog {
@@ -420,32 +420,55 @@ add_records(OrrLog *log, const OrrKeyspace *keyspace, size_t budget)
     orr_block_close(&log->piece);
 }
 
-bool
-orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
-             OrrEffects *out)
+static void
+write_piece(OrrLog *log, uint64_t op, bool sync, OrrEffects *out)
 {
+    orr_effects_store(out, op, ORR_FILE_SNAPSHOT, log->generation, ORR_STORE_APPEND, sync,
+                      orr_bytes(log->piece.entries->data, log->piece.entries->len));
+    g_byte_array_set_size(log->piece.entries, 0);
+}
+
+bool
+orr_log_write_records(OrrLog *log, const OrrKeyspace *keyspace, size_t budget, uint64_t op,
+                      OrrEffects *out)
+{
+    bool was_dirty = log->dirty || orr_log_pending(log) > 0;
+
     if (log->snapshot != SNAPSHOT_WRITING) {
         return false;
     }
     add_records(log, keyspace, budget);
-    if (log->cursor.done) {
-        bool was_dirty = log->dirty || orr_log_pending(log) > 0;
-
-        orr_store_u64(log->end->data, log->snapshot_count);
-        orr_block_put_entry(&log->piece, FRAME_END, orr_bytes(log->end->data, log->end->len));
-        orr_block_end_stream(&log->piece.stream);
-        log->snapshot = SNAPSHOT_ENDING;
-        log->end_op = end_op;
-        /* the snapshot says how the data were when the log began: that must be there, too */
-        (void)orr_log_flush(log, 0, true, out);
-        /* The host gets no answer for that sync, so it needs its own. */
-        log->dirty = was_dirty;
+    if (!log->cursor.done) {
+        write_piece(log, 0, false, out);
+        return false;
     }
-    orr_effects_store(out, log->cursor.done ? end_op : 0, ORR_FILE_SNAPSHOT, log->generation,
-                      ORR_STORE_APPEND, log->cursor.done,
-                      orr_bytes(log->piece.entries->data, log->piece.entries->len));
-    g_byte_array_set_size(log->piece.entries, 0);
-    return log->cursor.done;
+    log->snapshot = SNAPSHOT_ENDING;
+    log->end_op = op;
+    (void)orr_log_flush(log, op, true, out);
+    log->dirty = was_dirty; /* The host acknowledges writes only after a sync of its own. */
+    return true;
+}
+
+void
+orr_log_end_snapshot(OrrLog *log, uint64_t end_op, OrrEffects *out)
+{
+    g_assert(log->snapshot == SNAPSHOT_ENDING);
+    orr_store_u64(log->end->data, log->snapshot_count);
+    orr_block_put_entry(&log->piece, FRAME_END, orr_bytes(log->end->data, log->end->len));
+    orr_block_end_stream(&log->piece.stream);
+    log->end_op = end_op;
+    write_piece(log, end_op, true, out);
+}
+
+bool
+orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
+             OrrEffects *out)
+{
+    if (!orr_log_write_records(log, keyspace, budget, 0, out)) {
+        return false;
+    }
+    orr_log_end_snapshot(log, end_op, out);
+    return true;
 }
 
 void

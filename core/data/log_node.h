@@ -13,6 +13,12 @@ void orr_log_add_trailer(OrrLog *log, OrrBytes bytes);
 /* Adds the pieces of the incomplete values to a snapshot that has just begun. The log beside it
  * has only their later pieces. */
 void orr_log_add_incomplete(OrrLog *log, const OrrKeyspace *keyspace);
+/* These are the two halves of orr_log_step(). The first returns true when it has read all
+ * records, and syncs the log as `op`. If that succeeds, call the second, and otherwise
+ * orr_log_stored(). A power cut then cannot leave a whole snapshot without its log. */
+bool orr_log_write_records(OrrLog *log, const OrrKeyspace *keyspace, size_t budget, uint64_t op,
+                           OrrEffects *out);
+void orr_log_end_snapshot(OrrLog *log, uint64_t end_op, OrrEffects *out);
 /* The loader passes the trailer to `sink`, with the context of its other sink, before it reads
  * the logs. */
 void orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink);

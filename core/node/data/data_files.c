@@ -240,6 +240,26 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
     }
 }
 
+/* Recovery skips all files before a whole snapshot. But only the log beside it has the era, and
+ * the rest of the commands that the snapshot has seen in part. So that log is stored first. */
+static void
+on_snapshot_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    if (op != node->data.save.op) {
+        return; /* A newer snapshot has replaced this one. */
+    }
+    on_log_stored(node, status, op, now, out);
+    if (status != ORR_OK) {
+        on_snapshot_stored(node, status, op, now, out);
+        return;
+    }
+    op = node->data.save.op = orr_gate_next_op(node->gate);
+    orr_log_end_snapshot(node->data.log, op, out);
+    (void)orr_gate_hold(node->gate, op, on_snapshot_stored, node, op);
+}
+
 /* A new log waits for the end of a large value, because its snapshot would have to begin with
  * all pieces so far, in one step. The rest may never come if the sender has failed. */
 static bool
@@ -328,9 +348,10 @@ orr_node_snapshot_time(OrrNode *node, OrrEffects *out)
     if (orr_log_snapshotting(node->data.log) && node->data.save.op == 0) {
         uint64_t op = orr_gate_next_op(node->gate);
 
-        if (orr_log_step(node->data.log, node->era.kind->snapshot(node), 1000, op, out)) {
+        if (orr_log_write_records(node->data.log, node->era.kind->snapshot(node), 1000, op,
+                                  out)) {
             node->data.save.op = op;
-            (void)orr_gate_hold(node->gate, op, on_snapshot_stored, node, op);
+            (void)orr_gate_hold(node->gate, op, on_snapshot_log_stored, node, op);
         }
     }
 }
