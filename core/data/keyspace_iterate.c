@@ -38,14 +38,16 @@ tell_in_pieces(Walk *walk, const OrrRecord *record)
     OrrRecord last = *record;
     size_t size = record->value.size;
 
-    if (cursor->large == 0 || orr_blob_mark(record->blob) > cursor->large) {
+    if (cursor->large == 0 || record->blob == NULL ||
+        orr_blob_mark(record->blob) > cursor->large) {
         cursor->large = record->version;
         cursor->large_at = 0;
     }
     piece.version = record->version;
     piece.number = last.number = cursor->large | ORR_TOLD;
     while (cursor->large_at < size) {
-        if (walk->count >= walk->budget) {
+        /* Only a blob shows whether it has changed during a pause. */
+        if (walk->count >= walk->budget && record->blob != NULL) {
             return false;
         }
         piece.offset = cursor->large_at;
@@ -65,7 +67,13 @@ tell_in_pieces(Walk *walk, const OrrRecord *record)
 static bool
 tell_value(Walk *walk, const OrrRecord *record)
 {
-    if (record->blob != NULL && record->value.size > 0 && walk->cursor->in_pieces) {
+    /* A value that was written under lww has no blob. The store of lww knows no pieces. */
+    bool is_large = record->blob != NULL ? record->value.size > 0
+                                         : record->value.size > MAX(walk->keyspace->piece_size,
+                                                                    ORR_PIECE_SIZE) &&
+                                               !walk->keyspace->store.is_second;
+
+    if (is_large && walk->cursor->in_pieces) {
         return tell_in_pieces(walk, record);
     }
     tell(walk, record);
