@@ -83,6 +83,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     node->role.forgotten =
         saved->self_forgotten && (!orr_node_is_alone(node) || orr_node_is_part_of_more(node));
     node->leaving.has_listed_all = saved->left_no_writes;
+    node->leaving.shard_change = (OrrShardChange){.primary = saved->next_primary};
     orr_node_rebalance_restore(node);
     orr_node_restore_drained(node, saved->drained);
     orr_node_recount_slots(node);

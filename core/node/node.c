@@ -2,6 +2,7 @@
 #include "node/base/coordinator.h"
 #include "node/clients/notify.h"
 #include "node/clients/pubsub.h"
+#include "node/clients/shard_change.h"
 #include "node/clients/tracking.h"
 #include "node/cluster/apply.h"
 #include "node/commands/command.h"
@@ -77,6 +78,7 @@ keep_house(OrrNode *node, OrrEffects *out)
     (void)orr_members_purge(node->context.members, node->now.mono_ns);
     orr_node_meets_time(node, out);
     orr_node_drain_time(node, out);
+    orr_shard_change_time(node, out);
     orr_node_saved_refresh(node);
 }
 

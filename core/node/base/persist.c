@@ -359,6 +359,13 @@ orr_persist_self_forgotten(OrrPersist *persist, bool forgotten, bool left_no_wri
     set(persist->state, TAG_LEFT_NO_WRITES, &(uint8_t){1}, left_no_writes ? 1 : 0);
 }
 
+void
+orr_persist_next_primary(OrrPersist *persist, const OrrId *primary)
+{
+    set(persist->state, TAG_NEXT_PRIMARY, primary->bytes,
+        orr_id_is_none(primary) ? 0 : sizeof primary->bytes);
+}
+
 bool
 orr_persist_has_other_hash_slots(const OrrPersist *persist)
 {

@@ -73,6 +73,7 @@ typedef struct OrrSavedState {
     bool left_no_writes;   /* Its shard then had all its data. */
     bool lacks_seed;       /* See OrrMeets. */
     bool has_old_strays;   /* See OrrStrays. */
+    OrrId next_primary;    /* See OrrShardChange. */
     OrrSavedCommit commit;
     bool is_torn; /* STATE ends in bytes that a power cut or damage has made unreadable. */
     bool has_lww_member;   /* A member of another shard may run lww. */
@@ -114,6 +115,7 @@ void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);
 void orr_persist_follows_raft(OrrPersist *persist);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten, bool left_no_writes);
+void orr_persist_next_primary(OrrPersist *persist, const OrrId *primary);
 void orr_persist_held(OrrPersist *persist, uint64_t held);
 void orr_persist_last_led(OrrPersist *persist, uint64_t epoch);
 void orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,

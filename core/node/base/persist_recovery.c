@@ -39,6 +39,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     OrrReader length = value_of(persist->state, TAG_LEASE_LENGTH);
     OrrReader host_ahead = value_of(persist->state, TAG_HOST_AHEAD);
     OrrReader elected = value_of(persist->state, TAG_ELECTED);
+    OrrReader next_primary = value_of(persist->state, TAG_NEXT_PRIMARY);
     OrrReader last_led = value_of(persist->state, TAG_LAST_LED);
     OrrReader settings = value_of(persist->state, TAG_SETTINGS);
     OrrFact fact;
@@ -83,6 +84,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
         saved->elected = orr_take_u64(&elected);
     }
     saved->last_led = orr_take_u64(&last_led);
+    saved->next_primary = orr_take_id(&next_primary);
     saved->self_forgotten = value_of(persist->state, TAG_SELF_FORGOTTEN).rest.size > 0;
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;

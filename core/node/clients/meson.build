@@ -33,6 +33,7 @@ core_sources += files(
   'pubsub.c',
   'quiesce.c',
   'session.c',
+  'shard_change.c',
   'slot_use.c',
   'slowlog.c',
   'statistics.c',

@@ -12,6 +12,14 @@ typedef struct OrrDeparture {
     bool is_final; /* The command has been allowed to go on. */
 } OrrDeparture;
 
+/* A CLUSTER REPLICATE waits for an answer (clients/shard_change.h). */
+typedef struct OrrShardChange {
+    OrrId primary;   /* The command names this node. It is none if no command waits. */
+    OrrTime until;   /* The wait ends then. It is 0 until a restored command is resumed. */
+    bool is_resumed; /* The command was given before the restart. */
+    OrrTime resumed_at;
+} OrrShardChange;
+
 typedef struct OrrLeaving {
     OrrTime until;          /* hands over, for that long at most; 0: it does not leave */
     OrrTime again_at;       /* the next look at the replicas */
@@ -26,6 +34,7 @@ typedef struct OrrLeaving {
     bool has_listed_all;   /* This forgotten node has listed all that is missing, */
     uint64_t listed_bytes; /* or so many bytes at the end of its stream. */
     OrrDeparture departure;
+    OrrShardChange shard_change;
 } OrrLeaving;
 
 /* True while the voters change, or if this node has the only vote of a Raft log. */

@@ -2,12 +2,11 @@
  * belongs to the cluster, and as what. */
 #include "election/fitness.h"
 #include "node/clients/quiesce.h"
+#include "node/clients/shard_change.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
 #include "node/data/copies.h"
 #include "node/moves/ranges/ranges.h"
-
-#define JUST_HEARD (100 * ORR_NS_PER_MS)
 
 /* The port and, if it is not said, the one 10000 above it; false: no numbers, and the client is
  * told. */
@@ -56,59 +55,8 @@ orr_cluster_meet(OrrCommandContext *context)
     orr_cluster_change(context, &(OrrMapChange){.type = ORR_MAP_MEET, .address = address});
 }
 
-static bool
-may_have_last_copy(const OrrNode *node, OrrTime since_ns)
-{
-    return orr_copies_may_be_last(node, since_ns) &&
-           (orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys ||
-            orr_node_keeps_called_off(node));
-}
-
-/* A primary that has just died has closed its link, and one behind a cut is silent. Under
- * raft the command may take effect seconds later, so a replica that has just been cut off must
- * not send it. */
-static bool
-needs_fresh_answer(const OrrNode *node, const OrrClient *client)
-{
-    const OrrMember *primary =
-        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
-    OrrReplicationView view;
-
-    orr_replication_view(node->replication, &view);
-    return node->context.members->voters_named ||
-           (node->era.kind->streams &&
-            (!view.link_up ||
-             (primary != NULL && (primary->probe.awaiting != 0 ||
-                                  (node->now.mono_ns - primary->probe.heard > JUST_HEARD &&
-                                   !orr_transaction_is_running(client))))));
-}
-
-/* A replica drops its keys when it leaves its shard, and lists none of them. True if the
- * command waits or is refused. */
-static bool
-keeps_last_copy(OrrCommandContext *context)
-{
-    OrrNode *node = orr_command_node(context);
-    OrrClient *client = orr_command_client(context);
-    OrrTime since_ns =
-        needs_fresh_answer(node, client) ? orr_client_parked_at(node, client) : 0;
-
-    if (!may_have_last_copy(node, since_ns)) {
-        return false;
-    }
-    if (may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
-        orr_reply_error(
-            context->reply,
-            "ERR This replica may have the last copy of its shard's keys. Keep them with "
-            "CLUSTER FAILOVER FORCE, or give them up with CLUSTER RESET");
-        return true;
-    }
-    (void)orr_copies_probe(node, since_ns);
-    return true;
-}
-
-void
-orr_cluster_replicate(OrrCommandContext *context)
+static void
+replicate(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     OrrMember *member = orr_cluster_parse_node(context, context->args[2]);
@@ -132,7 +80,7 @@ orr_cluster_replicate(OrrCommandContext *context)
         return;
     }
     if (member->shard != orr_node_self(node)->shard &&
-        (keeps_last_copy(context) || orr_quiesce_before_replicate(context))) {
+        orr_shard_change_waits(context, member)) {
         return;
     }
     if (member->shard != orr_node_self(node)->shard && node->role.claim.pending) {
@@ -151,6 +99,15 @@ orr_cluster_replicate(OrrCommandContext *context)
     } else {
         orr_reply_error(context->reply, "ERR To set a master the node must be empty and "
                                         "without assigned slots.");
+    }
+}
+
+void
+orr_cluster_replicate(OrrCommandContext *context)
+{
+    replicate(context);
+    if (orr_command_client(context)->waiting != ORR_CLIENT_WAITS_FOR_KEY) {
+        orr_shard_change_end(orr_command_node(context));
     }
 }
 

@@ -1,0 +1,119 @@
+#include "node/clients/shard_change.h"
+
+#include "node/base/proposals.h"
+#include "node/clients/quiesce.h"
+#include "node/clients/transaction.h"
+#include "node/data/copies.h"
+
+#define RETRY_NS (10 * ORR_NS_PER_MS)
+
+bool
+orr_node_may_have_last_copy(const OrrNode *node, OrrTime since_ns)
+{
+    return orr_copies_may_be_last(node, since_ns) &&
+           (orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys ||
+            orr_node_keeps_called_off(node));
+}
+
+static void
+store(OrrNode *node, const OrrId *primary, OrrTime until)
+{
+    OrrShardChange *self = &node->leaving.shard_change;
+
+    if (!orr_id_equal(primary, &self->primary)) {
+        orr_persist_next_primary(node->persist, primary);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, node->out);
+    }
+    *self = (OrrShardChange){.primary = *primary, .until = until};
+}
+
+void
+orr_shard_change_end(OrrNode *node)
+{
+    store(node, &ORR_ID_NONE, 0);
+}
+
+/* A primary that has just died has closed its link, or owes an answer. */
+static bool
+seems_connected(const OrrNode *node)
+{
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+    OrrReplicationView view;
+
+    orr_replication_view(node->replication, &view);
+    return view.link_up && (primary == NULL || primary->probe.awaiting == 0);
+}
+
+/* A member of lww gets its answers when it quiesces. Under raft the command may take effect
+ * seconds later, so even that member must not send it when it has just been cut off. */
+static bool
+needs_fresh_answer(const OrrNode *node, const OrrClient *client)
+{
+    return node->context.members->voters_named ||
+           (node->era.kind->streams &&
+            !(orr_transaction_is_running(client) && seems_connected(node)));
+}
+
+bool
+orr_shard_change_waits(OrrCommandContext *context, const OrrMember *primary)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+    OrrTime since_ns =
+        needs_fresh_answer(node, client) ? orr_client_parked_at(node, client) : 0;
+
+    if (!orr_node_may_have_last_copy(node, since_ns)) {
+        return orr_quiesce_before_replicate(context);
+    }
+    if (orr_node_may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
+        orr_reply_error(
+            context->reply,
+            "ERR This replica may have the last copy of its shard's keys. Keep them with "
+            "CLUSTER FAILOVER FORCE, or give them up with CLUSTER RESET");
+        return true;
+    }
+    if (!node->context.members->voters_named) {
+        store(node, &primary->id, client->park_until);
+    }
+    (void)orr_copies_probe(node, since_ns);
+    return true;
+}
+
+static void
+resume(OrrNode *node, OrrEffects *out)
+{
+    OrrId primary = node->leaving.shard_change.primary;
+    OrrTime since_ns = node->leaving.shard_change.resumed_at;
+    OrrMapChange change;
+
+    if (orr_node_may_have_last_copy(node, since_ns)) {
+        (void)orr_copies_probe(node, since_ns);
+    } else if (orr_quiesce_self(node) == ORR_QUIESCE_DONE &&
+               orr_node_prepare_replicate(node, &primary, &change, out) == ORR_OK) {
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, "resumes CLUSTER REPLICATE", out);
+        (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
+        orr_shard_change_end(node);
+    }
+}
+
+void
+orr_shard_change_time(OrrNode *node, OrrEffects *out)
+{
+    OrrShardChange *self = &node->leaving.shard_change;
+
+    if (orr_id_is_none(&self->primary) || node->context.loading) {
+        return;
+    }
+    if (self->until == 0) {
+        self->is_resumed = true;
+        self->resumed_at = node->now.mono_ns;
+        self->until = node->now.mono_ns + orr_client_park_ns(node);
+    }
+    if (node->now.mono_ns >= self->until || orr_node_is_primary(node) || node->role.forgotten) {
+        orr_shard_change_end(node);
+    } else if (self->is_resumed) {
+        resume(node, out);
+        node->housekeeping_at = MIN(node->housekeeping_at, node->now.mono_ns + RETRY_NS);
+    }
+}
