@@ -2,13 +2,12 @@
 
 #include "node/base/proposals.h"
 #include "node/clients/quiesce.h"
-#include "node/clients/transaction.h"
 #include "node/data/copies.h"
 
 #define RETRY_NS (10 * ORR_NS_PER_MS)
 
-bool
-orr_node_may_have_last_copy(const OrrNode *node, OrrTime since_ns)
+static bool
+may_have_last_copy(const OrrNode *node, OrrTime since_ns)
 {
     return orr_copies_may_be_last(node, since_ns) &&
            (orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys ||
@@ -33,26 +32,12 @@ orr_shard_change_end(OrrNode *node)
     store(node, &ORR_ID_NONE, 0);
 }
 
-/* A primary that has just died has closed its link, or owes an answer. */
-static bool
-seems_connected(const OrrNode *node)
-{
-    const OrrMember *primary =
-        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
-    OrrReplicationView view;
-
-    orr_replication_view(node->replication, &view);
-    return view.link_up && (primary == NULL || primary->probe.awaiting == 0);
-}
-
 /* A member of lww gets its answers when it quiesces. Under raft the command may take effect
  * seconds later, so even that member must not send it when it has just been cut off. */
 static bool
-needs_fresh_answer(const OrrNode *node, const OrrClient *client)
+needs_fresh_answer(const OrrNode *node)
 {
-    return node->context.members->voters_named ||
-           (node->era.kind->streams &&
-            !(orr_transaction_is_running(client) && seems_connected(node)));
+    return node->context.members->voters_named || node->era.kind->streams;
 }
 
 bool
@@ -60,13 +45,12 @@ orr_shard_change_waits(OrrCommandContext *context, const OrrMember *primary)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
-    OrrTime since_ns =
-        needs_fresh_answer(node, client) ? orr_client_parked_at(node, client) : 0;
+    OrrTime since_ns = needs_fresh_answer(node) ? orr_client_parked_at(node, client) : 0;
 
-    if (!orr_node_may_have_last_copy(node, since_ns)) {
+    if (!may_have_last_copy(node, since_ns)) {
         return orr_quiesce_before_replicate(context);
     }
-    if (orr_node_may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
+    if (may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
         orr_reply_error(
             context->reply,
             "ERR This replica may have the last copy of its shard's keys. Keep them with "
@@ -87,7 +71,7 @@ resume(OrrNode *node, OrrEffects *out)
     OrrTime since_ns = node->leaving.shard_change.resumed_at;
     OrrMapChange change;
 
-    if (orr_node_may_have_last_copy(node, since_ns)) {
+    if (may_have_last_copy(node, since_ns)) {
         (void)orr_copies_probe(node, since_ns);
     } else if (orr_quiesce_self(node) == ORR_QUIESCE_DONE &&
                orr_node_prepare_replicate(node, &primary, &change, out) == ORR_OK) {

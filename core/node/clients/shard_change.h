@@ -8,8 +8,6 @@
 
 #include "node/clients/client.h"
 
-/* True if the shard's keys are needed, and no member with them has answered since that time. */
-bool orr_node_may_have_last_copy(const OrrNode *node, OrrTime since_ns);
 /* Returns true if the command waits and will be run again, or has got an error. */
 bool orr_shard_change_waits(OrrCommandContext *context, const OrrMember *primary);
 /* Forgets the stored command. */

@@ -3,6 +3,7 @@
 #include "base/xxh3.h"
 #include "node/base/coordinator.h"
 #include "node/clients/command_util.h"
+#include "node/clients/quiesce.h"
 #include "node/clients/transaction_size.h"
 #include "node/data/copies.h"
 
@@ -502,6 +503,24 @@ changes_spread_hash(const OrrCommandContext *context, const GPtrArray *queue)
     return false;
 }
 
+/* Under lww, CLUSTER DELSLOTS needs fresh answers of the shard's members. It cannot wait inside
+ * the transaction, so EXEC waits before it runs any command. */
+static bool
+waits_for_members(OrrNode *node, OrrClient *client)
+{
+    const GPtrArray *queue = client->transaction->queue;
+
+    for (guint i = 0; i < queue->len && node->era.kind->reaches_writers != NULL; i++) {
+        const OrrQueued *queued = g_ptr_array_index(queue, i);
+
+        if (g_str_has_prefix(queued->command->name, "cluster|delslots")) {
+            return !orr_copies_probe(node, orr_client_parked_at(node, client)) &&
+                   orr_quiesce_park(node, client);
+        }
+    }
+    return false;
+}
+
 static void
 run_exec(OrrCommandContext *context)
 {
@@ -535,6 +554,9 @@ run_exec(OrrCommandContext *context)
                         "on a connection with replies, and without pushed messages");
     } else if (waits_for_log(node, client)) {
         run_as_pipeline(node, client, transaction->queue);
+    } else if ((transaction->flags & ORR_COMMAND_ADMIN) != 0 &&
+               waits_for_members(node, client)) {
+        return;
     } else {
         uint64_t before = orr_copies_position(node);
 

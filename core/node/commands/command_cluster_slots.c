@@ -225,10 +225,13 @@ delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
 {
     uint32_t cursor = range.first;
     OrrSlotsRecord part;
+    /* Scripts for Redis send DELSLOTS to all nodes. The Raft log refuses that of a replica. */
+    bool frees_own = orr_node_is_primary(node) || node->context.members->voters_named;
 
     while (orr_slotmap_next(node->context.slotmap, &cursor, range.last, &part) == ORR_OK) {
-        if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id) ||
-            orr_node_shard_is_dead(node, &part.shard)) {
+        if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id)
+                ? frees_own
+                : orr_node_shard_is_dead(node, &part.shard)) {
             add_claim(node, part.range, &ORR_ID_NONE, claims);
         }
     }
@@ -262,8 +265,7 @@ reaches_all_writers(OrrCommandContext *context)
         return false;
     }
     /* A cut may have begun since the last heartbeat. */
-    if (orr_transaction_is_running(client) ||
-        orr_copies_probe(node, orr_client_parked_at(node, client))) {
+    if (orr_copies_probe(node, orr_client_parked_at(node, client))) {
         return true;
     }
     if (!orr_quiesce_park(node, client)) {
@@ -309,12 +311,6 @@ propose(OrrCommandContext *context, const GArray *claims)
 
     if (gives_up_own_slots(node, claims) &&
         (splits_a_move(context, claims) || !reaches_all_writers(context))) {
-        return;
-    }
-    /* Scripts for Redis send DELSLOTS to all nodes. The Raft log refuses that of a replica. */
-    if (gives_up_own_slots(node, claims) && !orr_node_is_primary(node) &&
-        !node->context.members->voters_named) {
-        orr_reply_ok(context->reply);
         return;
     }
     decided = orr_cluster_propose(context, &change, NULL);
