@@ -360,10 +360,14 @@ orr_persist_self_forgotten(OrrPersist *persist, bool forgotten, bool left_no_wri
 }
 
 void
-orr_persist_next_primary(OrrPersist *persist, const OrrId *primary)
+orr_persist_next_primary(OrrPersist *persist, const OrrId *primary, uint64_t boots)
 {
-    set(persist->state, TAG_NEXT_PRIMARY, primary->bytes,
-        orr_id_is_none(primary) ? 0 : sizeof primary->bytes);
+    uint8_t text[sizeof boots + sizeof primary->bytes];
+    OrrWriter writer = {text, 0};
+
+    orr_put_u64(&writer, boots);
+    orr_put_id(&writer, primary);
+    set(persist->state, TAG_NEXT_PRIMARY, text, orr_id_is_none(primary) ? 0 : writer.used);
 }
 
 bool

@@ -115,7 +115,8 @@ void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);
 void orr_persist_follows_raft(OrrPersist *persist);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten, bool left_no_writes);
-void orr_persist_next_primary(OrrPersist *persist, const OrrId *primary);
+/* Only the start after number `boots` recovers the value, because earlier releases keep it. */
+void orr_persist_next_primary(OrrPersist *persist, const OrrId *primary, uint64_t boots);
 void orr_persist_held(OrrPersist *persist, uint64_t held);
 void orr_persist_last_led(OrrPersist *persist, uint64_t epoch);
 void orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,

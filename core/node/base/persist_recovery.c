@@ -84,7 +84,9 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
         saved->elected = orr_take_u64(&elected);
     }
     saved->last_led = orr_take_u64(&last_led);
-    saved->next_primary = orr_take_id(&next_primary);
+    if (orr_take_u64(&next_primary) == saved->boots) {
+        saved->next_primary = orr_take_id(&next_primary);
+    }
     saved->self_forgotten = value_of(persist->state, TAG_SELF_FORGOTTEN).rest.size > 0;
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;

@@ -20,7 +20,7 @@ store(OrrNode *node, const OrrId *primary, OrrTime until)
     OrrShardChange *self = &node->leaving.shard_change;
 
     if (!orr_id_equal(primary, &self->primary)) {
-        orr_persist_next_primary(node->persist, primary);
+        orr_persist_next_primary(node->persist, primary, node->boot.count);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, node->out);
     }
     *self = (OrrShardChange){.primary = *primary, .until = until};
@@ -95,6 +95,10 @@ orr_shard_change_time(OrrNode *node, OrrEffects *out)
         self->until = node->now.mono_ns + orr_client_park_ns(node);
     }
     if (node->now.mono_ns >= self->until || orr_node_is_primary(node) || node->role.forgotten) {
+        if (self->is_resumed) {
+            orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                           "gives up an interrupted CLUSTER REPLICATE", out);
+        }
         orr_shard_change_end(node);
     } else if (self->is_resumed) {
         resume(node, out);
