@@ -156,9 +156,19 @@ on_want(OrrLww *self, Peer *peer, MessageKind kind, OrrLwwReader *reader)
         return ORR_MALFORMED;
     }
     if (orr_lww_offer(self, peer)) { /* otherwise the peer gives up, and compares again */
+        self->requests_sync = true;
         send_values(self, peer, CLAMP(size, 1, ORR_LWW_MESSAGE_SIZE));
     }
     return ORR_OK;
+}
+
+bool
+orr_lww_take_sync_request(OrrLww *lww)
+{
+    bool requests_sync = lww->requests_sync;
+
+    lww->requests_sync = false;
+    return requests_sync;
 }
 
 static OrrStatus

@@ -189,6 +189,7 @@ struct OrrLww {
     Mark recovered; /* the latest stamp at the start */
     bool doubts_clock;  /* See orr_lww_doubt_clock(). */
     bool forgets_sums;  /* See orr_lww_forget_sums(). */
+    bool requests_sync; /* See orr_lww_take_sync_request(). */
     bool holds_items;   /* See orr_lww_hold_items(). */
     OrrTime restamp_by; /* not 0: no item leaves, and by then wrong stamps are replaced */
 

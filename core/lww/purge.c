@@ -139,6 +139,7 @@ orr_lww_purge(OrrLww *self, const OrrLwwName *hash, const Marks *writes, Mark un
         orr_marks_join(purge->writes, self->shown);
     }
     self->purge.at = self->now.mono_ns;
+    self->requests_sync = true;
     orr_lww_store_marks(self);
     return true;
 }

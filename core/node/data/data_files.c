@@ -396,7 +396,7 @@ orr_node_sync_for_forgotten(OrrNode *node, OrrEffects *out)
     node->data.forgotten_mates = count;
 }
 
-/* With `appendfsync: no` only moves of slots and forgotten members have the log synced. */
+/* With `appendfsync: no` only events such as moves and repairs have the log synced. */
 static void
 sync_or_mark(OrrNode *node, OrrEffects *out)
 {

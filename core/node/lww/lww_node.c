@@ -373,6 +373,10 @@ orr_node_lww_release(OrrNode *node, OrrEffects *out)
         self->incarnation = orr_lww_incarnation(node->lww.machine);
         orr_node_lww_sync(node, out);
     }
+    if (node->lww.machine != NULL && orr_lww_take_sync_request(node->lww.machine) &&
+        !node->data.disk_failed) {
+        orr_node_lww_sync(node, out);
+    }
     op = MAX(node->data.log_file.op, self->sync_op);
     if (op != 0) {
         out = orr_gate_hold(node->gate, op, NULL, node, 0);
