@@ -4,6 +4,8 @@
 
 #include <glib.h>
 
+#define VARIANT_BITS 16u
+
 /* Histories that the offset has reached, the last of them perhaps by zero bytes. */
 static size_t
 reached(const OrrLineage *lineage)
@@ -58,6 +60,16 @@ orr_lineage_begin(OrrLineage *lineage, uint64_t id, uint64_t epoch, OrrVersion v
         .id = id, .epoch = epoch, .start_offset = lineage->offset, .start_version = version};
 }
 
+void
+orr_lineage_vary(OrrLineage *lineage, uint64_t random)
+{
+    uint64_t step = 1 + random % ((1u << VARIANT_BITS) - 1);
+
+    for (size_t i = 0; i < lineage->count; i++) {
+        lineage->histories[i].id += step << (64 - VARIANT_BITS);
+    }
+}
+
 bool
 orr_lineage_equal(const OrrLineage *a, const OrrLineage *b)
 {
@@ -90,7 +102,8 @@ find_common(const OrrLineage *mine, const OrrLineage *theirs, size_t *my_index,
 {
     for (size_t i = reached(mine); i-- > 0;) {
         for (size_t j = reached(theirs); j-- > 0;) {
-            if (mine->histories[i].id == theirs->histories[j].id) {
+            if (mine->histories[i].id << VARIANT_BITS == theirs->histories[j].id
+                                                             << VARIANT_BITS) {
                 *my_index = i;
                 *their_index = j;
                 return true;
@@ -121,6 +134,7 @@ orr_lineage_compare(const OrrLineage *mine, const OrrLineage *theirs)
     OrrBranch their_end = end_of(theirs, their_index);
 
     branch = their_end.offset <= my_end.offset ? their_end : my_end;
+    branch.is_other_variant = mine->histories[my_index].id != theirs->histories[their_index].id;
     if (branch.offset == mine->offset) {
         branch.kinship = ORR_KINSHIP_PREFIX;
     } else if (branch.offset == theirs->offset &&

@@ -15,8 +15,9 @@ typedef enum OrrKinship {
 
 typedef struct OrrBranch {
     OrrKinship kinship;
-    uint64_t offset;    /* where they part */
-    OrrVersion version; /* of the data there, as far as is known */
+    uint64_t offset;       /* where they part */
+    OrrVersion version;    /* of the data there, as far as is known */
+    bool is_other_variant; /* See orr_lineage_vary(). */
 } OrrBranch;
 
 /* How `mine` is related to `theirs`. */
@@ -30,6 +31,10 @@ const OrrHistory *orr_lineage_last_written(const OrrLineage *lineage);
 void orr_lineage_clip(OrrLineage *lineage);
 /* Begins one at the present offset; an empty last one is replaced, the oldest forgotten. */
 void orr_lineage_begin(OrrLineage *lineage, uint64_t id, uint64_t epoch, OrrVersion version);
+/* Makes the lineage another variant of itself: the data have the same writes, but other
+ * versions, so no stream can continue from one to the other. The variant is the top 16 bits of
+ * each id. Earlier releases take two variants for unrelated. */
+void orr_lineage_vary(OrrLineage *lineage, uint64_t random);
 /* The same histories, whatever the offsets. */
 bool orr_lineage_equal(const OrrLineage *a, const OrrLineage *b);
 

@@ -204,7 +204,6 @@ orr_replication_reset(OrrReplication *self, const OrrId *shard, OrrKeyspace *key
     self->stored = 0;
     self->restored = false;
     self->broken_off = false;
-    self->resumes_from = 0;
     orr_backlog_restart(&self->backlog, 0);
     orr_backlog_restart(&self->deletes, 0);
 }

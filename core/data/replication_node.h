@@ -12,8 +12,8 @@ bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *membe
 /* True if this primary would answer that SYNC_REQUEST with its data, now or later. */
 bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *request);
 
-/* Replicas that have only writes up to the present offset get a full copy. If this node follows
- * another one, it asks for a full copy itself. */
+/* From now on only a full copy can bring these data and an earlier copy of them into step. The
+ * mark is in the lineage, so it is stored, and passed on with the data. */
 void orr_replication_renew_copies(OrrReplication *self);
 /* A provisional primary gives way to a replica with unrelated data, however little that is. */
 void orr_replication_set_provisional(OrrReplication *self, bool provisional);

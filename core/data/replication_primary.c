@@ -194,8 +194,8 @@ static Verdict
 judge(const OrrReplication *self, const OrrLineage *asker)
 {
     OrrBranch branch = orr_lineage_compare(asker, &self->lineage);
-    bool reaches = orr_backlog_reaches(&self->backlog, asker->offset) &&
-                   asker->offset >= self->resumes_from;
+    bool reaches =
+        orr_backlog_reaches(&self->backlog, asker->offset) && !branch.is_other_variant;
     const OrrHistory *mine = orr_lineage_newest(&self->lineage);
     const OrrHistory *theirs = orr_lineage_newest(asker);
     bool naive = ORR_NAIVE(&self->config.settings, NO_GENERATION_CHECK);
@@ -229,7 +229,8 @@ judge(const OrrReplication *self, const OrrLineage *asker)
 void
 orr_replication_renew_copies(OrrReplication *self)
 {
-    self->resumes_from = self->lineage.offset + 1;
+    orr_lineage_vary(&self->lineage, orr_rng_next(&self->rng));
+    self->config.sink.lineage_changed(self->config.sink.context, &self->lineage);
 }
 
 void

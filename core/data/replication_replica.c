@@ -94,24 +94,18 @@ orr_replica_lost(OrrReplication *self, OrrNow now)
 }
 
 static void
-ask_from(OrrReplication *self, const OrrLineage *lineage, OrrNow now, OrrEffects *out)
+ask(OrrReplication *self, OrrNow now, OrrEffects *out)
 {
     uint8_t buffer[ORR_LINEAGE_SIZE_MAX];
     OrrSync sync = orr_sync_blank(self);
 
     sync.count = self->copies_begun > 0 && now.mono_ns < self->pause_ns ? PARTIAL_ONLY : 0;
-    sync.records = orr_bytes(buffer, orr_lineage_encode(lineage, buffer));
+    sync.records = orr_bytes(buffer, orr_lineage_encode(&self->lineage, buffer));
     orr_sync_send(self, &self->address, ORR_MESSAGE_SYNC_REQUEST, &sync, out);
     self->asking = ASKING_ASKED;
     self->told_to_wait = false;
     self->retry_ns = now.mono_ns + MAX(ANSWER_MIN_NS, back_off(self));
     self->attempts++;
-}
-
-static void
-ask(OrrReplication *self, OrrNow now, OrrEffects *out)
-{
-    ask_from(self, &self->lineage, now, out);
 }
 
 void
@@ -362,7 +356,7 @@ static void
 on_continue(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLineage *theirs,
             OrrEffects *out)
 {
-    OrrKinship kinship = orr_lineage_compare(&self->lineage, theirs).kinship;
+    OrrBranch branch = orr_lineage_compare(&self->lineage, theirs);
 
     if (self->asking == ASKING_LOADS) {
         uint64_t offset = self->copy.lineage.offset; /* the primary began an epoch meanwhile */
@@ -372,15 +366,9 @@ on_continue(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLine
         self->heard_ns = now.mono_ns;
         return;
     }
-    if ((kinship != ORR_KINSHIP_PREFIX && kinship != ORR_KINSHIP_NOTHING) ||
-        sync->offset > self->lineage.offset) {
+    if ((branch.kinship != ORR_KINSHIP_PREFIX && branch.kinship != ORR_KINSHIP_NOTHING) ||
+        branch.is_other_variant || sync->offset > self->lineage.offset) {
         return; /* an answer to an older question */
-    }
-    /* The primary has all writes of this replica, but with other versions. */
-    if (kinship == ORR_KINSHIP_PREFIX && self->lineage.offset < self->resumes_from &&
-        theirs->histories[0].start_offset > 0) {
-        ask_from(self, &(OrrLineage){0}, now, out);
-        return;
     }
     self->counters.partial_syncs_in += self->asking != ASKING_FOLLOWS;
     orr_group_parts_clear(&self->parts); /* The primary sends them again, if it has them. */
@@ -441,7 +429,6 @@ on_full(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLineage 
         (void)orr_keyspace_drop_all(self->config.keyspace);
     }
     orr_replica_drop_copy(self);
-    self->resumes_from = 0;
     self->copy.keyspace = orr_keyspace_new(orr_keyspace_seed(self->config.keyspace));
     if (self->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
         orr_keyspace_note_parts(self->copy.keyspace);

@@ -82,7 +82,6 @@ struct OrrReplication {
     OrrReplicationView counters;
     OrrRecordFunc before_apply; /* See orr_replication_watch(). */
     bool provisional;           /* see orr_replication_set_provisional() */
-    uint64_t resumes_from;      /* a replica with a lower offset gets a full copy */
     bool syncs_acks;            /* orr_replication_sync_acks() */
     bool restored;              /* recovery has begun */
     bool broken_off;            /* and ended early */
