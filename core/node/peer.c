@@ -581,7 +581,11 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
             orr_copies_note_request(node, peer, message);
             orr_node_trace(
                 node, ORR_TRACE_SYNC_REFUSED, &peer->id,
-                "fields of hashes expire, which its release cannot store: upgrade it", out);
+                peer->capabilities_of < message->incarnation &&
+                        (peer->capabilities & ORR_CAN_READ_EXTRAS) != 0
+                    ? "it has restarted, and has yet to say which release it runs"
+                    : "fields of hashes expire, which its release cannot store: upgrade it",
+                out);
         } else if (message->type != ORR_MESSAGE_SYNC_REQUEST ||
                    !orr_mates_needs_table_first(node, peer, message, out)) {
             orr_copies_note_request(node, peer, message);
