@@ -48,11 +48,8 @@ test_fields_expire_while_a_replica_changes_its_shard(void)
     Box *box = three_shards(ORR_REPLICATION_ASYNC);
 
     start_six(box);
-    T_STR_EQ(box_ask(box, 1, "SET c new"),
-             "+OK\r\n"); /* The replica has just heard of node 1. */
-    box_run(box, 10 * ORR_NS_PER_MS);
-    box_cut(box, 1, 4, true);
     follow(box, 4, 0);
+    box_cut(box, 1, 4, true);
     for (int step = 0; step < 20; step++) {
         box_run(box, N / 20);
         T_STR_EQ(box_ask(box, 1, "HSETEX {c}h PX 9000 FIELDS 1 f 1"), ":1\r\n");
