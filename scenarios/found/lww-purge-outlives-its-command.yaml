@@ -22,7 +22,7 @@ network:
 disk:
   default: sync 20ms torn 0%
 workload:
-  - old: clients 1 rate 1/s keys uniform 3000 preload 3000 only slots 3300 value 100B mix get 1 until 2s
+  - old: clients 1 rate 1/s keys uniform 3000 preload 3000 mix get 1 until 2s
 timeline:
   - 2s: admin n1 n2 SAVE
   - 3s: expect n1 answers FLUSHALL ASYNC

@@ -22,7 +22,7 @@ network:
 disk:
   default: sync 20ms torn 0%
 workload:
-  - old: clients 1 rate 1/s keys uniform 3000 preload 3000 only slots 3300 value 100B mix get 1 until 2s
+  - old: clients 1 rate 1/s keys uniform 100 preload 100 only slots 3300 value 4kB mix get 1 until 2s
 timeline:
   - 1s: expect n1 answers MSET {b}a 1 {b}b 1 {b}c 1 {b}d 1 {b}e 1 {b}f 1 {b}g 1 {b}h 1
   - 2s: admin n1 n2 SAVE
@@ -35,7 +35,7 @@ timeline:
   - 3.38s: expect n1 answers RENAME {b}f {b}f2
   - 3.38s: expect n1 answers RENAME {b}g {b}g2
   - 3.38s: expect n1 answers RENAME {b}h {b}h2
-  - 3.57s: power off n1 restart after 1s
+  - 3.6s: power off n1 restart after 1s
   - 8s: expect n1 n2 answer EXISTS {b}a {b}a2 -> 1
   - 8s: expect n1 n2 answer EXISTS {b}b {b}b2 -> 1
   - 8s: expect n1 n2 answer EXISTS {b}c {b}c2 -> 1

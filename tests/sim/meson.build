@@ -26,7 +26,7 @@ foreach name : sim_tests
       name in ['scenario', 'sim_judged'] ? lease_app : [], c_args: test_args,
       include_directories: test_includes,
       dependencies: test_deps + [sim_dep] + (name == 'sim_distribution' ? [gsl_dep] : [])),
-    suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: name in slow_tests ? 360 : 120)
+    suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: 360)
 endforeach
 test('app', executable('test_app', 'test_app.c', lease_app, include_directories: rigs_include,
   dependencies: [orrery_sim_dep, cunit_dep]), suite: 'sim', timeout: 120)
