@@ -322,6 +322,7 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     if ((node->lww.inside->flags_told & ORR_ERA_FILLING) != 0) {
         return; /* it may have lost writes that it has acknowledged */
     }
+    orr_node_lww_sync_compound(node, &peer->id);
     (void)put_sized(body, orr_lww_token(node->lww.machine));
     token_end = body->len;
     while (whole && keys.rest.size > 0) {

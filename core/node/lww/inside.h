@@ -99,7 +99,11 @@ typedef struct OrrLwwInside {
      * quiet mates. Empty: they are not quiet yet. */
     GByteArray *last_merged;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
-    OrrTime source_at;  /* when such a mate was last heard */
+    struct {
+        uint64_t end; /* The last command that wrote several keys includes this position. */
+        uint64_t key; /* This is the hash of the key that was written last. */
+    } compound;
+    OrrTime source_at; /* when such a mate was last heard */
 
     /* This member may have a key of another shard's slot, such as the late part of an import
      * that has failed. A primary looks for such keys when no range is moving. */
@@ -296,5 +300,9 @@ void orr_conflict_log_new(OrrNode *node);
 void orr_conflict_log_all(OrrNode *node);
 /* Ignores other metas. */
 void orr_conflict_log_recover(OrrNode *node, OrrBytes meta);
+
+/* Call it before single keys go to the mate. If it may lack a command that wrote several keys,
+ * they leave only after a sync, so that a power cut cannot lose the rest of that command. */
+void orr_node_lww_sync_compound(OrrNode *node, const OrrId *mate);
 
 #endif

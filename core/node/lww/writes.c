@@ -1,4 +1,5 @@
 /* writes.c - from the records of commands to operations of the machine. */
+#include "base/xxh3.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/inside.h"
 
@@ -101,9 +102,37 @@ detach(OrrNode *node, const OrrRecord *record)
     return copy;
 }
 
+static void
+note_key(OrrNode *node, OrrBytes key)
+{
+    OrrLwwInside *self = node->lww.inside;
+    uint64_t hash = orr_xxh3(key, 0);
+
+    if (node->data.group.depth > 0 && node->data.group.count > 0 &&
+        hash != self->compound.key) {
+        self->compound.end = orr_lww_position(node->lww.machine) + 1;
+    }
+    self->compound.key = hash;
+}
+
+void
+orr_node_lww_sync_compound(OrrNode *node, const OrrId *mate)
+{
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
+        if (orr_id_equal(&peer.id, mate) && peer.acked < node->lww.inside->compound.end &&
+            !node->data.disk_failed) {
+            orr_node_flush_data(node, node->out);
+            orr_node_lww_sync(node, node->out);
+        }
+    }
+}
+
 void
 orr_node_lww_apply(OrrNode *node, const OrrRecord *record)
 {
+    note_key(node, record->key);
     orr_node_group_begin(node); /* it may change several items */
     note_status(node, orr_lww_apply(node->lww.machine, orr_node_lww_now(node), record));
     orr_node_group_end(node, node->out);
@@ -137,6 +166,7 @@ orr_node_lww_add(OrrNode *node, const OrrRecord *record, int64_t by)
     OrrNow now = orr_node_lww_now(node);
     OrrValue hash;
 
+    note_key(node, record->key);
     if (record->kind == ORR_RECORD_STRING) {
         note_status(node, orr_lww_add(machine, now, record->key, by));
         return;
