@@ -563,6 +563,26 @@ end_filling(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* A status may wait for a slow disk, but the answers to probes do not. */
+static bool
+has_living_source(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+        if (member != NULL && mate->era == self->era.number &&
+            (mate->flags & ORR_ERA_FILLING) == 0 && mate->incarnation >= member->incarnation &&
+            node->now.mono_ns - member->probe.answered <
+                node->config.settings.node_timeout_ns) {
+            return true;
+        }
+    }
+    return node->now.mono_ns - self->source_at < node->config.settings.node_timeout_ns;
+}
+
 /* A member without the data sends clients to one that has them, as long as there is one. */
 static OrrWrites
 decide_writes(const OrrNode *node, uint8_t flags)
@@ -576,8 +596,7 @@ decide_writes(const OrrNode *node, uint8_t flags)
     if (node->lww.inside->filling && orr_lww_awaits_log(node)) {
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }
-    if ((flags & ORR_ERA_FILLING) != 0 && node->now.mono_ns - node->lww.inside->source_at <
-                                              node->config.settings.node_timeout_ns) {
+    if ((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) {
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
