@@ -152,7 +152,7 @@ orr_lww_is_waited_for(const OrrLww *self, const Peer *peer)
     if (peer->is_cache && silent_ns(self, peer) >= SILENT_NS && orr_lww_is_pressed(self)) {
         return false;
     }
-    if (is_present(self, peer)) {
+    if (is_present(self, peer) || orr_lww_is_backed_by(self, peer)) {
         return true;
     }
     for (guint i = 0; i < self->peers->len; i++) {
@@ -387,7 +387,7 @@ void
 orr_lww_set_disk(OrrLww *lww, bool has_failed, bool acks_need_it)
 {
     lww->disk_failed = has_failed;
-    lww->is_unstored = has_failed && acks_need_it;
+    lww->is_unstored = has_failed && (acks_need_it || orr_lww_backs_cache(lww));
 }
 
 bool
@@ -481,7 +481,8 @@ take_vectors(OrrLww *self, Peer *peer, const Beat *beat)
         orr_marks_join(self->floor, peer->floor);
     }
     confirm(self, peer);
-    if (peer->pending_at == ORR_NEVER) {
+    if (peer->pending_at == ORR_NEVER &&
+        !(peer->disk_failed && orr_lww_is_backed_by(self, peer))) {
         orr_marks_copy(peer->pending, peer->seen);
         peer->pending_at = self->now.mono_ns;
         peer->pending_ms = beat->wall_ms;

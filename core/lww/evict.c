@@ -13,6 +13,9 @@
 static bool
 peer_has(const OrrLww *self, const Peer *peer, const OrrStamp *stamp)
 {
+    if (orr_lww_is_set(stamp) && peer->disk_failed && orr_lww_is_backed_by(self, peer)) {
+        return orr_marks_have(peer->confirmed, stamp);
+    }
     if (!orr_lww_is_set(stamp) || orr_id_equal(&stamp->node, &peer->id) ||
         (orr_marks_have(self->floor, stamp) && orr_marks_have(self->stable, stamp)) ||
         orr_marks_have(peer->confirmed, stamp)) {
@@ -100,6 +103,29 @@ orr_lww_note_refill(OrrLww *self, Peer *peer)
         }
     }
     self->cache.evicted = false;
+}
+
+/* Caches beside full members. A rebuild from a cache takes its evicted keys for deleted, so a
+ * full member must never need one. It tells nothing that its disk lacks, and caches wait for it
+ * however long it is away. */
+
+bool
+orr_lww_backs_cache(const OrrLww *lww)
+{
+    for (guint i = 0; i < lww->peers->len && !lww->cache.is_one; i++) {
+        const Peer *peer = lww_peer_at(lww, i);
+
+        if (peer->incarnation != 0 && (peer->is_cache || peer->has_evicted)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_lww_is_backed_by(const OrrLww *self, const Peer *peer)
+{
+    return (self->cache.is_one || self->cache.evicted) && !peer->is_cache;
 }
 
 /* Lack of room */

@@ -649,6 +649,7 @@ void orr_lww_get_purges(OrrLww *self, OrrLwwReader *reader);
 
 /* True if this member, or one in reach, is a full cache. */
 bool orr_lww_is_pressed(const OrrLww *self);
+bool orr_lww_is_backed_by(const OrrLww *self, const Peer *peer);
 /* A comparison with the peer has finished. */
 void orr_lww_note_refill(OrrLww *self, Peer *peer);
 /* `won` has the winning write of a merge. Replaces the increments in `result` that its writer

@@ -118,6 +118,13 @@ sim_draw_odd_nodes(SimDraw *self)
 
         set_key(self, path, "epoch-vote"); /* The spare follows the cluster when it joins. */
     }
+    if ((self->traits & HUNT_LWW) != 0 && (self->traits & HUNT_MAXMEMORY) != 0 &&
+        sim_templates_chance(&self->templates, 30)) {
+        g_autofree char *path =
+            sim_templates_expand(&self->templates, "cluster.settings.{any-member}.maxmemory");
+
+        set_key(self, path, "0"); /* This member keeps the keys that the others evict. */
+    }
 }
 
 static void

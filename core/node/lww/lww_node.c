@@ -192,6 +192,7 @@ orr_node_lww_start(OrrNode *node, bool prepared)
         return;
     }
     self->started = true;
+    self->compound.end = 0;
     orr_lww_use_receipts(node->lww.machine);
     orr_lww_cache_clear(node);
     orr_lww_cache_update(node);
@@ -373,7 +374,9 @@ orr_node_lww_release(OrrNode *node, OrrEffects *out)
         self->incarnation = orr_lww_incarnation(node->lww.machine);
         orr_node_lww_sync(node, out);
     }
-    if (node->lww.machine != NULL && orr_lww_take_sync_request(node->lww.machine) &&
+    if (node->lww.machine != NULL &&
+        (orr_lww_take_sync_request(node->lww.machine) ||
+         orr_lww_backs_cache(node->lww.machine)) &&
         !node->data.disk_failed) {
         orr_node_lww_sync(node, out);
     }
