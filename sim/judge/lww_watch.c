@@ -399,12 +399,12 @@ check_late_write(const LwwMember *member, LwwItem *item)
 
     world->judge->lww->late_items += !item->has_late_write;
     item->has_late_write = true;
-    if (world->hosts[member->host].config.settings.maxmemory > 0) {
-        return; /* A full cache waits only for seconds. */
-    }
     for (uint32_t i = 0; i < world->host_count; i++) {
         const OrrLww *machine = lww_machine(&world->hosts[i]);
 
+        if (world->hosts[i].config.settings.maxmemory > 0) {
+            return; /* While one cache is full, all members wait only seconds for another. */
+        }
         if (lww_was_left_out(&world->judge->lww->members[i]) ||
             (machine != NULL && orr_lww_is_rebuilding(machine))) {
             return;
