@@ -71,18 +71,10 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
         saved->voters = orr_take_u32(&voters);
         saved->new_voter = orr_take_u8(&voters) != 0;
     }
-    if (!length.failed) {
-        saved->lease_length = orr_take_u64(&length);
-    }
-    if (!host_ahead.failed) {
-        saved->host_ahead_ms = (int64_t)orr_take_u64(&host_ahead);
-    }
-    if (!held.failed) {
-        saved->held = orr_take_u64(&held);
-    }
-    if (!elected.failed) {
-        saved->elected = orr_take_u64(&elected);
-    }
+    saved->lease_length = orr_take_u64(&length);
+    saved->host_ahead_ms = (int64_t)orr_take_u64(&host_ahead);
+    saved->held = orr_take_u64(&held);
+    saved->elected = orr_take_u64(&elected);
     saved->last_led = orr_take_u64(&last_led);
     if (orr_take_u64(&next_primary) == saved->boots) {
         saved->next_primary = orr_take_id(&next_primary);
