@@ -219,7 +219,9 @@ finish_rebuild(OrrLww *self, Peer *source)
             orr_lww_walk_slots(self, slot, slot, list_unsent, &unsent);
         }
     }
+    self->cache.drops_evicted = source->has_evicted && !self->cache.is_one;
     orr_lww_each(self, names, drop_seen_data, heads);
+    self->cache.drops_evicted = false;
     orr_lww_each(self, heads, drop_seen_expiry, source);
     if (self->backlog.operations->len > 0) {
         orr_lww_skip_backlog(self); /* its values may contain what was dropped */

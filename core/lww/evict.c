@@ -106,8 +106,8 @@ orr_lww_note_refill(OrrLww *self, Peer *peer)
 }
 
 /* Caches beside full members. A rebuild from a cache takes its evicted keys for deleted, so a
- * full member must never need one. It tells nothing that its disk lacks, and caches wait for it
- * however long it is away. */
+ * full member should never need one. It tells nothing that its disk lacks, and caches wait for
+ * it however long it is away. */
 
 bool
 orr_lww_backs_cache(const OrrLww *lww)
@@ -126,6 +126,12 @@ bool
 orr_lww_is_backed_by(const OrrLww *self, const Peer *peer)
 {
     return (self->cache.is_one || self->cache.evicted) && !peer->is_cache;
+}
+
+bool
+orr_lww_drops_evicted(const OrrLww *lww)
+{
+    return lww->cache.drops_evicted;
 }
 
 /* Lack of room */

@@ -82,6 +82,9 @@ void orr_lww_hold_items(OrrLww *lww, bool holds);
 
 /* True if this member keeps all keys, and another one evicts. */
 bool orr_lww_backs_cache(const OrrLww *lww);
+/* True within `changed` while such a member is rebuilt, and drops data that its source has
+ * either deleted or evicted. */
+bool orr_lww_drops_evicted(const OrrLww *lww);
 /* True once after messages that may carry only a part of a command: a repair, or the start of a
  * purge. The host syncs its log before it sends them, or a power cut could lose the rest. */
 bool orr_lww_take_sync_request(OrrLww *lww);

@@ -242,6 +242,7 @@ struct OrrLww {
 
     struct {
         bool is_one;        /* the host has an eviction policy */
+        bool drops_evicted; /* See orr_lww_drops_evicted(). */
         bool among_others;  /* before this start, some peer was no cache */
         bool has_old_marks; /* those of 0.2.0 do not tell whether it has evicted */
         bool evicted;

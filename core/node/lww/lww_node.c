@@ -1,5 +1,6 @@
 /* lww_node.c - the machine of lww.h in a node: its life, its messages, time. */
 #include "base/sha256.h"
+#include "data/replication_node.h"
 #include "membership/tell.h"
 #include "node/clients/forward.h"
 #include "node/lww/inside.h"
@@ -85,10 +86,25 @@ on_send(void *context, const OrrId *member, OrrBytes message)
 }
 
 static void
+list_dropped(OrrNode *node, const OrrRecord *record)
+{
+    OrrRecord lost = {.kind =
+                          record->field.size > 0 ? ORR_RECORD_HASH_FIELD : ORR_RECORD_STRING,
+                      .wall_ms = node->context.cluster_ms,
+                      .key = record->key,
+                      .field = record->field};
+
+    orr_replication_lose_write(node->replication, &lost, node->out);
+}
+
+static void
 on_changed(void *context, const OrrRecord *record)
 {
     OrrNode *node = context;
 
+    if (node->lww.machine != NULL && orr_lww_drops_evicted(node->lww.machine)) {
+        list_dropped(node, record);
+    }
     orr_expiry_note_first(node, record);
     orr_node_show(node, record);
     node->lww.inside->has_strays |=
