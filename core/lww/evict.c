@@ -125,7 +125,7 @@ orr_lww_backs_cache(const OrrLww *lww)
 bool
 orr_lww_is_backed_by(const OrrLww *self, const Peer *peer)
 {
-    return (self->cache.is_one || self->cache.evicted) && !peer->is_cache;
+    return self->cache.is_one && !peer->is_cache;
 }
 
 bool

@@ -133,7 +133,8 @@ test_slots_stay_while_a_member_is_away(void)
     for (int round = 0; round < 2; round++) { /* also when it counts as failed */
         box_run(box, (round == 0 ? 2 : 10) * SECOND);
         T_HAS(say(box, 0, "CLUSTER DELSLOTS 0"), "is out of reach");
-        T_HAS(say(box, 4, "CLUSTER DELSLOTS 0"), "is out of reach");
+        T_STR_EQ(say(box, 4, "CLUSTER DELSLOTS 0"), "OK"); /* A replica frees nothing. */
+        T_HAS(say(box, 4, "CLUSTER ADDSLOTS 0"), "already busy");
         T_HAS(say(box, 0, "CLUSTER DELSLOTSRANGE 1 9"), "is out of reach");
         T_HAS(say(box, 0, "CLUSTER FLUSHSLOTS"), "is out of reach");
         T_HAS(say(box, 1, "CLUSTER DELSLOTS 0;CLUSTER ADDSLOTS 0"), "already busy");
