@@ -46,9 +46,6 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
     if (ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         return true;
     }
-    if (node->moves->on_disk < number && orr_open_needs_sync(node)) {
-        return false;
-    }
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
@@ -57,7 +54,8 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
             return false;
         }
     }
-    return true;
+    /* This test comes last, because it may walk through all open slots. */
+    return node->moves->on_disk >= number || !orr_open_needs_sync(node);
 }
 
 bool
