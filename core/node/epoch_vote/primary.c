@@ -201,6 +201,9 @@ on_collision(OrrNode *node, const OrrShardRecord *record, bool knows_start, OrrE
         node->context.offset != twin->offset) {
         insists = node->context.offset > twin->offset;
     }
+    if (insists && node->slots.majority_since == ORR_NEVER && !orr_member_answers(twin)) {
+        return; /* The twin may not hear of the collision, so its offset can still grow. */
+    }
     if (!insists && !knows_start) {
         return; /* its claim itself, which comes as a fact, says where its history begins */
     }
