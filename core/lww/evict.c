@@ -105,9 +105,9 @@ orr_lww_note_refill(OrrLww *self, Peer *peer)
     self->cache.evicted = false;
 }
 
-/* Caches beside full members. A rebuild from a cache takes its evicted keys for deleted, so a
- * full member should never need one. It tells nothing that its disk lacks, and caches wait for
- * it however long it is away. */
+/* A member without a limit may stand beside caches. A rebuild from a cache takes the evicted
+ * keys for deleted, so that member should never need one. It syncs its log before each message,
+ * and the caches wait for it however long it is away. */
 
 bool
 orr_lww_backs_cache(const OrrLww *lww)
