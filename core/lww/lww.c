@@ -29,9 +29,8 @@ peer_new(const OrrLww *self, const OrrId *id)
          * member has a write which its writer has lost, and has counted as seen since. */
         .asked = self->imported || (self->now.mono_ns > self->born_at && self->seen->len > 0),
         .is_cache = !self->cache.among_others,
-        .wanted = g_byte_array_new(),
-        .cursor.done = true,
     };
+    peer->repair = orr_repair_new(peer->seen);
     return peer;
 }
 
@@ -45,7 +44,7 @@ peer_free(gpointer data)
     g_array_unref(peer->floor);
     g_array_unref(peer->pending);
     g_array_unref(peer->confirmed);
-    g_byte_array_unref(peer->wanted);
+    orr_repair_free(peer->repair);
     g_free(peer);
 }
 

@@ -10,6 +10,7 @@
  *   beats.c     heartbeats: which operations each member has
  *   compare.c   asking for a comparison, and fetching what differs
  *   answers.c   answering that
+ *   repair.c    the order of the items in these answers
  *   clean.c     deletes that every member has
  *   dropped.c   writes that arrive after such a delete is gone
  *   purge.c     removing many items in the background
@@ -30,6 +31,7 @@
 
 #include "lww/codec.h"
 #include "lww/host.h"
+#include "lww/repair.h"
 #include "lww/trailers.h"
 #include "lww/versioned.h"
 
@@ -123,12 +125,11 @@ typedef struct Peer {
     bool ignored; /* some, since the last heartbeat to it */
 
     /* comparisons */
-    bool asked;               /* orr_lww_compare_now() */
-    bool refilled;            /* one has fetched all that this member had evicted */
-    OrrTime retry_at;         /* after one that was given up */
-    uint64_t request;         /* the number of its last request */
-    GByteArray *wanted;       /* names of the items that are yet to be sent for it */
-    OrrKeyspaceCursor cursor; /* and the slots after these */
+    bool asked;       /* orr_lww_compare_now() */
+    bool refilled;    /* one has fetched all that this member had evicted */
+    OrrTime retry_at; /* after one that was given up */
+    uint64_t request; /* the number of its last request */
+    Repair *repair;
 
     /* clocks */
     OrrTime its_time; /* in its last heartbeat; we return it */

@@ -70,6 +70,7 @@ core_tests = {
     'lww_faults',
     'lww_items',
     'lww_late',
+    'lww_repair',
   ],
   'node': [
     'node',

@@ -1,0 +1,148 @@
+/* The source of a repair may die after any message, so each state of the receiver must have the
+ * values of renamed keys. */
+#include "lww_rig.h"
+
+#define S ORR_NS_PER_S
+#define KEYS 40u
+
+typedef struct Case {
+    unsigned slots;
+    unsigned others;     /* So many other keys change during the cut. */
+    size_t value_size;   /* This is the size of their values. */
+    bool renames_late;   /* The keys are renamed during the repair, and not during the cut. */
+    bool must_be_atomic; /* No value may be under both names. */
+} Case;
+
+static const char *
+key_of(const Case *trial, const char *name, unsigned index)
+{
+    static char key[32];
+
+    g_snprintf(key, sizeof key, "{%u}%s%u", index % trial->slots, name, index);
+    return key;
+}
+
+/* Every second key is a hash. */
+static void
+write_key(Rig *rig, const Case *trial, const char *name, unsigned index, const char *value)
+{
+    if (index % 2 == 0) {
+        rig_set(rig, 0, key_of(trial, name, index), value);
+    } else {
+        rig_hset(rig, 0, key_of(trial, name, index), "f", value);
+    }
+}
+
+static void
+rename_key(Rig *rig, const Case *trial, unsigned index)
+{
+    write_key(rig, trial, "new", index, "v");
+    write_key(rig, trial, "old", index, NULL);
+}
+
+static unsigned
+count_torn(Rig *rig, const Case *trial)
+{
+    unsigned torn = 0;
+
+    for (unsigned i = 0; i < KEYS; i++) {
+        bool has_old = *rig_get(rig, 1, key_of(trial, "old", i)) != '-';
+        bool has_new = *rig_get(rig, 1, key_of(trial, "new", i)) != '-';
+
+        torn += has_old == has_new && (!has_old || trial->must_be_atomic);
+    }
+    return torn;
+}
+
+static void
+watch_repair(Case trial)
+{
+    g_autofree char *value = g_strnfill(trial.value_size, 'x');
+    unsigned renamed = 0;
+    unsigned torn = 0;
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig.config.backlog_size = 0;
+    rig.config.compare_bytes_per_s = trial.others * (trial.value_size + 50);
+    rig_restart_all(&rig);
+    for (unsigned i = 0; i < KEYS; i++) {
+        write_key(&rig, &trial, "old", i, "u");
+    }
+    rig_run(&rig, 5 * S);
+    rig_cut(&rig, 1, true);
+    for (unsigned i = 0; i < KEYS; i++) {
+        write_key(&rig, &trial, "old", i, "v");
+    }
+    for (unsigned i = 0; i < trial.others; i++) {
+        rig_set(&rig, 0, key_of(&trial, "other", i), value);
+    }
+    while (!trial.renames_late && renamed < KEYS) {
+        rename_key(&rig, &trial, renamed++);
+    }
+    rig_run(&rig, S);
+    rig_cut(&rig, 1, false);
+    for (OrrTime end = rig.now_ns + 30 * S; rig.now_ns < end && !rig_is_equal(&rig);) {
+        rig_run(&rig, rig.tick_ns);
+        while (renamed < KEYS && rig_view(&rig, 1).keys > KEYS) {
+            rename_key(&rig, &trial, renamed++);
+        }
+        torn += count_torn(&rig, &trial);
+    }
+
+    T_EQ(renamed, KEYS);
+    T_EQ(torn, 0);
+    T_TRUE(rig_is_equal(&rig));
+    rig_clear(&rig);
+}
+
+static void
+test_a_small_slot_arrives_whole(void)
+{
+    watch_repair((Case){.slots = 5, .others = 100, .value_size = 2000, .must_be_atomic = true});
+}
+
+static void
+test_a_small_slot_brings_its_later_writes(void)
+{
+    watch_repair((Case){.slots = 5,
+                        .others = 100,
+                        .value_size = 2000,
+                        .renames_late = true,
+                        .must_be_atomic = true});
+}
+
+static void
+test_a_large_slot_brings_deletes_last(void)
+{
+    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 500});
+}
+
+static void
+test_a_large_slot_brings_later_values_before_deletes(void)
+{
+    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 500, .renames_late = true});
+}
+
+static void
+test_a_slot_takes_two_requests(void)
+{
+    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 1});
+}
+
+static void
+test_a_slot_has_too_many_differences_to_list(void)
+{
+    watch_repair((Case){.slots = 1, .others = 60000, .value_size = 1, .renames_late = true});
+}
+
+static const Test TESTS[] = {
+    TEST(test_a_small_slot_arrives_whole),
+    TEST(test_a_small_slot_brings_its_later_writes),
+    TEST(test_a_large_slot_brings_deletes_last),
+    TEST(test_a_large_slot_brings_later_values_before_deletes),
+    TEST(test_a_slot_takes_two_requests),
+    TEST(test_a_slot_has_too_many_differences_to_list),
+};
+
+T_MAIN("lww_repair", TESTS)
