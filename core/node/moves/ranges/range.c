@@ -70,6 +70,7 @@ orr_range_free(gpointer data)
     OrrRangeMove *move = data;
 
     g_clear_pointer(&move->out.stream, orr_stream_free);
+    orr_blob_unref(move->in.value);
     g_array_unref(move->slots);
     g_byte_array_unref(move->round.needed);
     g_byte_array_unref(move->round.theirs);
@@ -112,6 +113,7 @@ orr_range_enter(OrrNode *node, OrrRangeMove *move, OrrRangeState state)
         g_clear_pointer(&move->out.stream, orr_stream_free);
         view->pending_bytes = 0;
         move->in.piece = 0;
+        g_clear_pointer(&move->in.value, orr_blob_unref);
         move->round.tasks = NULL;
     }
     orr_ranges_changed(node);

@@ -112,6 +112,7 @@ typedef struct OrrRangeMove {
     struct {
         uint64_t next;  /* chunk */
         uint64_t piece; /* our number of the large value that is arriving; or 0 */
+        OrrBlob *value; /* Under lww its pieces gather here; or NULL. */
         bool owes_ack;
         bool replicas_sync; /* the table asks the replicas to sync their logs */
         bool replicas_synced;

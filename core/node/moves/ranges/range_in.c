@@ -4,6 +4,8 @@
 #include "node/data/large.h"
 #include "node/moves/ranges/range.h"
 
+#include <orrery/lww.h>
+
 #define NO_MEMORY "The target has reached its maxmemory (OOM)"
 #define NO_DISK "The target cannot write its log"
 
@@ -169,7 +171,7 @@ apply_record(OrrNode *node, OrrRangeMove *move, OrrRecord *record)
 {
     const OrrEraMoves *of_era = node->era.kind->moves;
 
-    if (record->kind == ORR_RECORD_PIECE && of_era == NULL) {
+    if (record->kind == ORR_RECORD_PIECE) {
         if ((record->offset == 0) != (move->in.piece == 0)) {
             return false;
         }
@@ -204,6 +206,30 @@ apply_record(OrrNode *node, OrrRangeMove *move, OrrRecord *record)
     return true;
 }
 
+/* The log of lww takes only whole values, so the move joins their pieces. */
+static bool
+join_and_apply(OrrNode *node, OrrRangeMove *move, OrrRecord *record)
+{
+    OrrBytes value = move->in.value != NULL ? orr_blob_bytes(move->in.value) : ORR_BYTES_EMPTY;
+    bool is_applied;
+
+    if (record->kind == ORR_RECORD_PIECE) {
+        if (record->offset != value.size || value.size > ORR_LWW_VALUE_SIZE_MAX) {
+            return false;
+        }
+        move->in.value = move->in.value != NULL ? move->in.value : orr_blob_new();
+        orr_blob_write(move->in.value, value.size, record->value);
+        return true;
+    }
+    if (orr_record_is_in_pieces(record) && record->value.size == value.size) {
+        record->number = 0;
+        record->value = value;
+    }
+    is_applied = apply_record(node, move, record);
+    g_clear_pointer(&move->in.value, orr_blob_unref);
+    return is_applied;
+}
+
 static void
 apply_chunk(OrrNode *node, OrrRangeMove *move, OrrBytes rest)
 {
@@ -214,7 +240,8 @@ apply_chunk(OrrNode *node, OrrRangeMove *move, OrrBytes rest)
         size_t used = 0;
 
         if (orr_record_decode(rest, &record, &used) != ORR_OK ||
-            !apply_record(node, move, &record)) {
+            !(node->era.kind->moves != NULL ? join_and_apply : apply_record)(node, move,
+                                                                             &record)) {
             orr_range_fail(node, move, ORR_RANGE_CONFLICT,
                            "The target got a record that it cannot apply");
             return;

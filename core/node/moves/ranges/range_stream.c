@@ -144,6 +144,23 @@ add(OrrRangeStream *stream, const OrrRecord *record, OrrBlob *blob, bool is_writ
     view->pending_bytes += size;
 }
 
+/* One message with a large value could outlast the node timeout on a slow link. A value that
+ * was written under lww has no blob yet. */
+static void
+add_in_pieces(OrrRangeStream *stream, const OrrRecord *record, OrrBlob *blob, bool is_write)
+{
+    if (record->value.size <= ORR_RANGE_CHUNK_SIZE) {
+        add(stream, record, NULL, is_write);
+    } else if (blob != NULL) {
+        add(stream, record, blob, is_write);
+    } else {
+        blob = orr_blob_new();
+        orr_blob_write(blob, 0, record->value);
+        add(stream, record, blob, is_write);
+        orr_blob_unref(blob);
+    }
+}
+
 static bool
 begins_key(OrrRangeStream *stream, const OrrRecord *record)
 {
@@ -166,11 +183,9 @@ static void
 copy_record(const OrrRecord *record, void *context)
 {
     OrrRangeStream *stream = context;
-    /* A value of lww fits into one message. */
-    bool in_pieces = record->value.size > ORR_RANGE_CHUNK_SIZE && !stream->move->merges;
 
     stream->move->view.keys += begins_key(stream, record);
-    add(stream, record, in_pieces ? record->blob : NULL, false);
+    add_in_pieces(stream, record, record->blob, false);
 }
 
 /* Moves the cursor to the next slot with keys. False: there is none. */
@@ -237,7 +252,7 @@ add_field(const OrrValue *field, void *context)
     renewal->record.field = field->key;
     renewal->record.value = field->value;
     renewal->record.field_expire_ms = field->field_expire_ms;
-    add(renewal->stream, &renewal->record, NULL, true);
+    add_in_pieces(renewal->stream, &renewal->record, NULL, true);
     return true;
 }
 
@@ -273,7 +288,7 @@ orr_stream_add_write(OrrNode *node, OrrRangeStream *stream, const OrrRecord *rec
             return; /* the keyspace refuses this record, too */
         }
     }
-    add(stream, record, blob, true);
+    (stream->move->merges ? add_in_pieces : add)(stream, record, blob, true);
     if (record->kind == ORR_RECORD_EXPIRE && stream->move->merges) {
         add_renewed_fields(node, stream, record);
     }
