@@ -128,6 +128,22 @@ orr_lww_is_backed_by(const OrrLww *self, const Peer *peer)
     return self->cache.is_one && !peer->is_cache;
 }
 
+OrrStatus
+orr_lww_fetch_evicted(OrrLww *lww)
+{
+    OrrStatus status = ORR_OK;
+
+    for (guint i = 0; i < lww->peers->len && lww->cache.evicted; i++) {
+        Peer *peer = lww_peer_at(lww, i);
+
+        if (!peer->is_cache && !peer->is_old && !peer->refilled) {
+            status = lww->full ? ORR_FULL : ORR_AGAIN;
+            peer->asked |= !lww->full && lww->compare.stage == COMPARE_NONE;
+        }
+    }
+    return status;
+}
+
 bool
 orr_lww_drops_evicted(const OrrLww *lww)
 {

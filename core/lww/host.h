@@ -82,6 +82,9 @@ void orr_lww_hold_items(OrrLww *lww, bool holds);
 
 /* True if this member keeps all keys, and another one evicts. */
 bool orr_lww_backs_cache(const OrrLww *lww);
+/* Returns ORR_OK if this member has evicted no key that such a member keeps. Otherwise it
+ * fetches these keys (ORR_AGAIN), or has no room for them (ORR_FULL). */
+OrrStatus orr_lww_fetch_evicted(OrrLww *lww);
 /* True within `changed` while such a member is rebuilt, and drops data that its source has
  * either deleted or evicted. */
 bool orr_lww_drops_evicted(const OrrLww *lww);

@@ -379,6 +379,9 @@ find_obstacle(OrrNode *node, bool moves_keys)
             return obstacle;
         }
     }
+    if (node->lww.machine != NULL && orr_lww_fetch_evicted(node->lww.machine) != ORR_OK) {
+        return "the primary has evicted keys that another member keeps";
+    }
     if (node->lww.machine != NULL && !has_corrections(node)) {
         return "a member lacks writes of the primary";
     }

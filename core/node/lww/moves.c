@@ -385,7 +385,7 @@ may_stop(OrrNode *node, OrrRangeMove *move, const OrrId *awaited)
         tell_wait(node, move, awaited);
         return false;
     }
-    if (!move->listed && move->stored) {
+    if (!move->listed && move->stored && orr_lww_fetch_evicted(node->lww.machine) == ORR_OK) {
         orr_range_list(node, move);
     }
     return move->listed;
@@ -506,6 +506,19 @@ lead(OrrNode *node, OrrRangeMove *move)
     }
 }
 
+/* Only the primary's keys move, so it must have those that a member without a limit keeps. */
+static void
+check_evicted_keys(OrrNode *node, OrrRangeMove *move)
+{
+    OrrStatus status = orr_lww_fetch_evicted(node->lww.machine);
+
+    if (status == ORR_FULL || (status == ORR_AGAIN && move->listed)) {
+        orr_range_fail(node, move, ORR_RANGE_UNSUPPORTED,
+                       "The primary has evicted keys that another member keeps. Fail over to "
+                       "that member, or raise maxmemory");
+    }
+}
+
 /* The table of range.h */
 
 static void
@@ -518,6 +531,9 @@ settle(OrrNode *node, OrrRangeMove *move)
     node->lww.inside->is_drained =
         !move->view.imports && orr_node_self(node)->shard->slot_count == 0 &&
         (node->lww.inside->is_drained || move->round.tasks == ONLY[CLEAR]);
+    if (move->out.stream != NULL && move->view.state <= ORR_RANGE_PAUSED) {
+        check_evicted_keys(node, move);
+    }
     if (move->round.tasks != NULL) {
         (orr_node_is_primary(node) ? lead : follow)(node, move);
     }
