@@ -33,3 +33,14 @@ orr_large_send_pieces(OrrNode *node, OrrRecord *record, OrrEffects *out)
     }
     orr_large_name(record, number);
 }
+
+OrrBlob *
+orr_large_blob_of(OrrBlob *blob, OrrBytes value)
+{
+    if (blob != NULL) {
+        return orr_blob_ref(blob);
+    }
+    blob = orr_blob_new();
+    orr_blob_write(blob, 0, value);
+    return blob;
+}

@@ -26,5 +26,8 @@ orr_large_name(OrrRecord *record, uint64_t number)
     record->value.data = NULL;
     record->blob = NULL;
 }
+/* Returns a new reference to `blob`. A value that was written under lww has none, and is
+ * copied. */
+OrrBlob *orr_large_blob_of(OrrBlob *blob, OrrBytes value);
 
 #endif

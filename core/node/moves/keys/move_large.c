@@ -45,7 +45,7 @@ orr_loads_add(OrrTransfer *transfer, const OrrCellName *cell, const OrrRecord *r
     load->version = record->version;
     load->expire_ms = record->expire_ms;
     load->field_expire_ms = record->field_expire_ms;
-    load->blob = orr_blob_ref(record->blob);
+    load->blob = orr_large_blob_of(record->blob, record->value);
     g_ptr_array_add(transfer->loads, load);
 }
 

@@ -74,7 +74,7 @@ orr_move_add_record(OrrTransfer *transfer, const OrrRecord *record)
 static void
 add_value(OrrTransfer *transfer, const OrrCellName *cell, const OrrRecord *record)
 {
-    if (record->blob != NULL && record->value.size > 0) {
+    if (record->value.size > (record->blob != NULL ? 0 : ORR_MOVE_CHUNK_SIZE)) {
         orr_loads_add(transfer, cell, record);
     } else {
         orr_move_add_record(transfer, record);

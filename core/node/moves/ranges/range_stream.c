@@ -8,6 +8,7 @@
  * starve the copy, and clients wait if they write faster than the target applies. A large value
  * is not copied into the queue: the chunk holds a reference, which later writes do not change.
  */
+#include "node/data/large.h"
 #include "node/moves/ranges/range.h"
 
 #define WINDOW_MIN                                                                             \
@@ -144,18 +145,14 @@ add(OrrRangeStream *stream, const OrrRecord *record, OrrBlob *blob, bool is_writ
     view->pending_bytes += size;
 }
 
-/* One message with a large value could outlast the node timeout on a slow link. A value that
- * was written under lww has no blob yet. */
+/* One message with a large value could outlast the node timeout on a slow link. */
 static void
 add_in_pieces(OrrRangeStream *stream, const OrrRecord *record, OrrBlob *blob, bool is_write)
 {
     if (record->value.size <= ORR_RANGE_CHUNK_SIZE) {
         add(stream, record, NULL, is_write);
-    } else if (blob != NULL) {
-        add(stream, record, blob, is_write);
     } else {
-        blob = orr_blob_new();
-        orr_blob_write(blob, 0, record->value);
+        blob = orr_large_blob_of(blob, record->value);
         add(stream, record, blob, is_write);
         orr_blob_unref(blob);
     }
