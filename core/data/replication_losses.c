@@ -43,6 +43,12 @@ note_full(OrrReplication *self, OrrVersion version, OrrEffects *out)
     note_gap(self, version);
 }
 
+void
+orr_replication_lose_unknown(OrrReplication *self)
+{
+    note_gap(self, 1);
+}
+
 OrrVersion
 orr_replication_ledger_gap(const OrrReplication *self)
 {

@@ -59,6 +59,8 @@ void orr_replication_lose_after(OrrReplication *self, uint64_t offset, bool scan
                                 OrrEffects *out);
 /* Lists one write in the ledger. */
 void orr_replication_lose_write(OrrReplication *self, const OrrRecord *record, OrrEffects *out);
+/* Marks the ledger as incomplete, because writes are lost that this node cannot name. */
+void orr_replication_lose_unknown(OrrReplication *self);
 /* 0: the loss ledger lists every write that this node has dropped. Otherwise writes of this
  * version or a later one may be missing. */
 OrrVersion orr_replication_ledger_gap(const OrrReplication *self);

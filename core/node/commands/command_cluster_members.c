@@ -248,6 +248,10 @@ orr_cluster_reset(OrrCommandContext *context)
         return;
     }
     orr_cluster_trace_admin(context);
+    if (!node->role.forgotten && orr_node_self(node)->shard->slot_count > 0 &&
+        orr_copies_may_be_last(node, 0)) {
+        orr_node_warn(node, "drops what may be the last copy of its shard's keys", node->out);
+    }
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
     node->boot.reset(node, hard, client->id, node->out);
 }

@@ -69,6 +69,7 @@ orr_node_warn_of_old_successor(OrrNode *node, OrrEffects *out)
             node->emptied.held - kept);
 
         orr_node_warn(node, text, out);
+        orr_replication_lose_unknown(node->replication);
     }
 }
 
