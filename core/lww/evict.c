@@ -145,6 +145,18 @@ orr_lww_fetch_evicted(OrrLww *lww)
 }
 
 bool
+orr_lww_ask_limits(OrrLww *lww, OrrNow now, OrrTime since_ns)
+{
+    for (guint i = 0; i < lww->peers->len && lww->cache.evicted; i++) {
+        if (lww_peer_at(lww, i)->answered_at < since_ns) {
+            orr_lww_hurry(lww, now);
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
 orr_lww_drops_evicted(const OrrLww *lww)
 {
     return lww->cache.drops_evicted;
@@ -156,6 +168,9 @@ void
 orr_lww_set_cache(OrrLww *lww, OrrNow now, bool is_cache)
 {
     lww->now = now;
+    if (lww->cache.is_one && !is_cache) {
+        lww->beat_at = now.mono_ns; /* The others must now spare the keys of this member. */
+    }
     lww->cache.is_one = is_cache;
     lww->cache.evicted |= is_cache && lww->cache.has_old_marks;
     lww->cache.has_old_marks = false;

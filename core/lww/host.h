@@ -85,6 +85,9 @@ bool orr_lww_backs_cache(const OrrLww *lww);
 /* Returns ORR_OK if this member has evicted no key that such a member keeps. Otherwise it
  * fetches these keys (ORR_AGAIN), or has no room for them (ORR_FULL). */
 OrrStatus orr_lww_fetch_evicted(OrrLww *lww);
+/* That result depends on the last heartbeats of the peers. Returns false, and asks for new
+ * ones, if this member has evicted keys and some heartbeat may be older than `since_ns`. */
+bool orr_lww_ask_limits(OrrLww *lww, OrrNow now, OrrTime since_ns);
 /* True within `changed` while such a member is rebuilt, and drops data that its source has
  * either deleted or evicted. */
 bool orr_lww_drops_evicted(const OrrLww *lww);

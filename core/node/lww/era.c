@@ -376,11 +376,16 @@ find_obstacle(OrrNode *node, bool moves_keys)
         const char *obstacle = obstacle_of(node, &g_array_index(self->mates, OrrLwwMate, i));
 
         if (obstacle != NULL) {
+            self->unready_at = node->now.mono_ns;
             return obstacle;
         }
     }
     if (node->lww.machine != NULL && orr_lww_fetch_evicted(node->lww.machine) != ORR_OK) {
         return "the primary has evicted keys that another member keeps";
+    }
+    if (node->lww.machine != NULL &&
+        !orr_lww_ask_limits(node->lww.machine, orr_node_lww_now(node), self->unready_at)) {
+        return "a member has yet to say whether it evicts";
     }
     if (node->lww.machine != NULL && !has_corrections(node)) {
         return "a member lacks writes of the primary";
@@ -501,6 +506,7 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
     if (!is_lww || !orr_node_is_primary(node) || orr_node_wants_lww(node) ||
         has_mate_with(node, ORR_ERA_QUIET, 0)) {
         g_byte_array_set_size(self->last_merged, 0);
+        self->unready_at = node->now.mono_ns;
     }
     self->begins_alone = !is_lww && orr_node_is_primary(node) &&
                          (self->begins_alone ||

@@ -98,6 +98,7 @@ typedef struct OrrLwwInside {
     /* For the change to async: the primary's operations when it first had all writes of its
      * quiet mates. Empty: they are not quiet yet. */
     GByteArray *last_merged;
+    OrrTime unready_at; /* A mate has last restarted or held up the change to async then. */
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     struct {
         uint64_t end; /* The last command that wrote several keys includes this position. */

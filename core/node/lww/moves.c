@@ -385,7 +385,10 @@ may_stop(OrrNode *node, OrrRangeMove *move, const OrrId *awaited)
         tell_wait(node, move, awaited);
         return false;
     }
-    if (!move->listed && move->stored && orr_lww_fetch_evicted(node->lww.machine) == ORR_OK) {
+    if (!move->listed && move->stored &&
+        orr_lww_ask_limits(node->lww.machine, orr_node_lww_now(node),
+                           move->view.state_since_ns) &&
+        orr_lww_fetch_evicted(node->lww.machine) == ORR_OK) {
         orr_range_list(node, move);
     }
     return move->listed;

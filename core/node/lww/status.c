@@ -141,6 +141,9 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     }
     bool is_new = node->lww.machine == NULL && mate->incarnation != message->incarnation;
 
+    if (mate->incarnation != message->incarnation) {
+        self->unready_at = node->now.mono_ns;
+    }
     mate->incarnation = message->incarnation;
     mate->era = era.number;
     mate->flags = status->flags;
