@@ -15,9 +15,10 @@
     (128u << 10) /* bytes of the copy in the queues; writes get twice as many                  \
                   */
 #define WINDOW_MAX (1u << 20)
-#define WINDOW_SHARE 800u  /* of the memory for keys */
-#define LARGE_NUMBER 1u    /* large values go one after the other, so one number serves all */
-#define DELAY_MAX_MS 30000 /* of a record; a move fails after a silence of 10 s at most */
+#define WINDOW_SHARE 800u   /* of the memory for keys */
+#define LARGE_NUMBER 1u     /* large values go one after the other, so one number serves all */
+#define DELAY_MAX_MS 30000  /* A record is expected to reach the target within this time. */
+#define CLOCK_SLACK_MS 5000 /* The clock of the target may be this far ahead. */
 
 typedef struct Chunk {
     GByteArray *body;
@@ -25,6 +26,7 @@ typedef struct Chunk {
     size_t write_size;
     OrrBlob *blob; /* the value of the only record in `body`, to be sent before it; or NULL */
     size_t blob_sent;
+    int64_t due_ms; /* Under lww the chunk renews a key that the target ends at this time. */
 } Chunk;
 
 struct OrrRangeStream {
@@ -97,6 +99,7 @@ new_chunk(const OrrRangeStream *stream)
 {
     Chunk *chunk = g_new0(Chunk, 1);
 
+    chunk->due_ms = INT64_MAX;
     chunk->body = orr_range_body(&stream->move->view.name);
     return chunk;
 }
@@ -253,18 +256,44 @@ add_field(const OrrValue *field, void *context)
     return true;
 }
 
-/* Under lww the target ends a hash at its deadline, also in a hidden slot. A renewal that may
- * arrive later than that brings the fields again. */
+/* lww reports a new expiry of a string as a write of the whole value. */
+static bool
+keeps_string(const OrrRecord *record, const OrrValue *old)
+{
+    return record->kind == ORR_RECORD_STRING && old->type == ORR_KEY_STRING &&
+           orr_bytes_equal(record->value, old->value);
+}
+
+/* Under lww the target ends a key at its deadline, also in a hidden slot. A renewal that may
+ * arrive later than that brings the data again. */
 static void
-add_renewed_fields(const OrrNode *node, OrrRangeStream *stream, const OrrRecord *record)
+add_merged_write(const OrrNode *node, OrrRangeStream *stream, const OrrRecord *record)
 {
     Renewal renewal = {stream, *record};
-    OrrValue hash;
+    bool is_expiry = record->kind == ORR_RECORD_EXPIRE;
+    OrrValue old;
 
-    if (orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &hash) ==
-            ORR_OK &&
-        hash.expire_ms != ORR_EXPIRE_NEVER &&
-        hash.expire_ms < node->context.cluster_ms + DELAY_MAX_MS) {
+    if ((!is_expiry && record->value.size <= ORR_RANGE_CHUNK_SIZE) ||
+        orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &old) !=
+            ORR_OK) {
+        add_in_pieces(stream, record, NULL, true);
+        return;
+    }
+    int64_t due_ms = old.expire_ms != ORR_EXPIRE_NEVER ? old.expire_ms : INT64_MAX;
+
+    if (due_ms >= node->context.cluster_ms + DELAY_MAX_MS &&
+        (is_expiry || keeps_string(record, &old))) {
+        Chunk *chunk;
+
+        renewal.record.kind = ORR_RECORD_EXPIRE;
+        renewal.record.value = ORR_BYTES_EMPTY;
+        add(stream, &renewal.record, NULL, true);
+        chunk = g_queue_peek_tail(&stream->waiting);
+        chunk->due_ms = MIN(chunk->due_ms, due_ms);
+        return;
+    }
+    add_in_pieces(stream, record, NULL, true);
+    if (is_expiry) {
         renewal.record.kind = ORR_RECORD_HASH_FIELD;
         (void)orr_keyspace_scan_fields(node->keyspace, record->slot, record->key, 0, SIZE_MAX,
                                        add_field, &renewal);
@@ -285,12 +314,15 @@ orr_stream_add_write(OrrNode *node, OrrRangeStream *stream, const OrrRecord *rec
             return; /* the keyspace refuses this record, too */
         }
     }
-    (stream->move->merges ? add_in_pieces : add)(stream, record, blob, true);
-    if (record->kind == ORR_RECORD_EXPIRE && stream->move->merges) {
-        add_renewed_fields(node, stream, record);
+    if (stream->move->merges) {
+        add_merged_write(node, stream, record);
+    } else {
+        add(stream, record, blob, true);
     }
     node->transit.ranges->due |= stream->sent.length == 0;
-    if (stream->move->view.pending_bytes - stream->blob_size > ORR_RANGE_BACKLOG_MAX) {
+    /* Under lww the blobs are copies, and take memory of their own. */
+    if (stream->move->view.pending_bytes - (stream->move->merges ? 0 : stream->blob_size) >
+        ORR_RANGE_BACKLOG_MAX) {
         orr_range_fail(node, stream->move, ORR_RANGE_TARGET_GONE,
                        "The target is too far behind the writes");
     }
@@ -366,6 +398,11 @@ orr_stream_on_ack(OrrNode *node, OrrRangeStream *stream, const OrrMove *ack)
     for (; stream->acked < ack->index && stream->sent.length > 0; stream->acked++) {
         Chunk *chunk = g_queue_pop_head(&stream->sent);
 
+        if (node->context.cluster_ms + CLOCK_SLACK_MS >= chunk->due_ms) {
+            orr_range_fail(
+                node, stream->move, ORR_RANGE_TARGET_GONE,
+                "The target is too far behind: a key may have expired before its renewal");
+        }
         stream->copy_size -= chunk->copy_size;
         stream->write_size -= chunk->write_size;
         stream->sent_size -= chunk->body->len;
