@@ -15,6 +15,7 @@
  *   dropped.c   writes that arrive after such a delete is gone
  *   purge.c     removing many items in the background
  *   evict.c     eviction
+ *   blind.c     writes to evicted keys
  *   skew.c      the clocks of the others; new stamps
  *   exchange.c  tokens; export of single keys
  *
@@ -654,24 +655,6 @@ bool orr_lww_is_pressed(const OrrLww *self);
 bool orr_lww_is_backed_by(const OrrLww *self, const Peer *peer);
 /* A comparison with the peer has finished. */
 void orr_lww_note_refill(OrrLww *self, Peer *peer);
-/* `won` has the winning write of a merge. Replaces the increments in `result` that its writer
- * may have evicted. Returns false if there are none. */
-bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result);
-/* For the delete of a key whose writer may have evicted its fields, the mark up to which they
- * go. Otherwise 0. */
-Mark orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write);
-/* Adds NOTE_BLIND to a value that this member has just written over `old`, if it needs one. */
-void orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value);
-/* The same for a removal that takes the expiry in `head` away. Evicted fields of that hash
- * would otherwise stay for good at a member that is out of reach. */
-void orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal);
-/* The latest mark of such a note; 0 if there is none. */
-Mark orr_lww_blind_until(const OrrVersioned *value);
-/* Takes the increments that a blind write in `side` has replaced out of the result of a merge.
- */
-void orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result);
-/* Removes a field that has arrived after the blind delete of its hash. */
-void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name);
 /* This member has been rebuilt from the peer, and lacks what that one has evicted. */
 void orr_lww_inherit_evictions(OrrLww *self, const Peer *source);
 

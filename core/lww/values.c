@@ -1,5 +1,5 @@
 /* Merging the items of other members, and listing conflicts. */
-#include "lww/member.h"
+#include "lww/blind.h"
 #include "wire/decimal.h"
 
 #include <orrery/slots.h>
@@ -403,16 +403,20 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
 
 /* The corrections that a merge needs, as operations of this member. */
 typedef struct Sequel {
-    bool replaced; /* increments that the winner had evicted, or did not know */
-    bool repeats;  /* must_repeat() */
-    Mark cleared;  /* fields up to this mark, likewise */
+    bool replaced;  /* increments that the winner had evicted, or did not know */
+    bool repeats;   /* must_repeat() */
+    Mark cleared;   /* fields up to this mark, likewise */
+    OrrStamp blind; /* See orr_lww_new_blind_write(). */
     int64_t lost_expire_ms;
     bool valued; /* the item has got a value */
 } Sequel;
 
 static void
-clear_fields(OrrLww *self, const OrrLwwName *name, Mark until)
+clear_fields(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 {
+    Mark until = sequel->cleared;
+
+    orr_lww_end_evicted_sums(self, name, &sequel->blind);
     if (!orr_lww_purge(self, name, NULL, until)) {
         orr_lww_end_fields(self, name, until, until);
     }
@@ -421,20 +425,20 @@ clear_fields(OrrLww *self, const OrrLwwName *name, Mark until)
 /* The writer cannot know in which slots a spread hash had fields. Its delete in the slot of the
  * key stands for all. */
 static void
-clear_evicted(OrrLww *self, const OrrLwwName *name, Mark until)
+clear_evicted(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 {
     OrrLwwName part = *name;
 
     if (self->config.hash_slot_by != ORR_HASH_SLOT_BY_FIELD ||
         name->slot != orr_slot_of_key(name->key)) {
-        clear_fields(self, name, until);
+        clear_fields(self, name, sequel);
         return;
     }
     for (uint32_t slot = orr_keyspace_next_slot(self->store, 0); slot < ORR_SLOT_COUNT;
          slot = orr_keyspace_next_slot(self->store, slot + 1)) {
         part.slot = (uint16_t)slot;
         if (orr_lww_has_fields(self, &part)) {
-            clear_fields(self, &part, until);
+            clear_fields(self, &part, sequel);
         }
     }
 }
@@ -449,7 +453,7 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
         orr_lww_pass_on(self, &item, &item.value);
     }
     if (sequel->cleared != 0 && !name->is_field) {
-        clear_evicted(self, name, sequel->cleared);
+        clear_evicted(self, name, sequel);
     }
     if (sequel->valued && name->is_field) {
         orr_lww_clear_late_field(self, name);
@@ -517,6 +521,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     orr_lww_replace_blindly(self, news, &result);
     if (orr_lww_blind_until(news) > orr_lww_blind_until(ours)) {
         sequel.cleared = MAX(sequel.cleared, orr_lww_blind_until(news));
+        sequel.blind = orr_lww_new_blind_write(self, ours, news);
     }
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
     list_conflicts(self, name, &result);
@@ -539,14 +544,20 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     return ORR_OK;
 }
 
-/* True if `news` is the delete of a hash that expires. Own fields would get that expiry back,
- * which is wrong if their deletes are still to come. */
+/* True if `news` is the delete of a hash that would give own fields its expiry back, or take
+ * their sums for evicted. Both are wrong if the deletes of these fields are still to come. */
 static bool
 must_follow_fields(OrrLww *self, const Item *item, const OrrVersioned *news)
 {
-    return !item->name.is_field && lww_is_deleted(news) && !lww_has_value(&item->value) &&
-           orr_versioned_expire_ms(&item->value) > self->now.wall_ms &&
-           orr_lww_has_surviving_field(self, &item->name, &news->write.stamp);
+    OrrStamp blind;
+
+    if (item->name.is_field || !lww_is_deleted(news) || lww_has_value(&item->value)) {
+        return false;
+    }
+    blind = orr_lww_new_blind_write(self, &item->value, news);
+    return (orr_lww_is_set(&blind) && orr_lww_has_evicted_sums(self, &item->name, &blind)) ||
+           (orr_versioned_expire_ms(&item->value) > self->now.wall_ms &&
+            orr_lww_has_surviving_field(self, &item->name, &news->write.stamp));
 }
 
 static OrrStatus

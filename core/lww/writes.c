@@ -1,5 +1,5 @@
 /* Local writes. Each change of an item is one operation with one stamp. */
-#include "lww/member.h"
+#include "lww/blind.h"
 #include "placement/bits.h"
 
 #include <orrery/slots.h>

@@ -381,7 +381,7 @@ find_obstacle(OrrNode *node, bool moves_keys)
         }
     }
     if (node->lww.machine != NULL && orr_lww_fetch_evicted(node->lww.machine) != ORR_OK) {
-        return "the primary has evicted keys that another member keeps";
+        return "the primary has evicted keys that another member may keep";
     }
     if (node->lww.machine != NULL &&
         !orr_lww_ask_limits(node->lww.machine, orr_node_lww_now(node), self->unready_at)) {

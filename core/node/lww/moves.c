@@ -516,9 +516,10 @@ check_evicted_keys(OrrNode *node, OrrRangeMove *move)
     OrrStatus status = orr_lww_fetch_evicted(node->lww.machine);
 
     if (status == ORR_FULL || (status == ORR_AGAIN && move->listed)) {
-        orr_range_fail(node, move, ORR_RANGE_UNSUPPORTED,
-                       "The primary has evicted keys that another member keeps. Fail over to "
-                       "that member, or raise maxmemory");
+        orr_range_fail(
+            node, move, ORR_RANGE_UNSUPPORTED,
+            "The primary has evicted keys that another member may keep. Fail over to "
+            "that member, or raise maxmemory");
     }
 }
 

@@ -318,12 +318,16 @@ test_a_late_renewal_keeps_the_hash(void)
     box_free(box);
 }
 
-/* The other members also delete a key that the source's primary has evicted. */
+/* Other caches also delete a key that the source's primary has evicted. */
 static void
 test_evicted_keys_do_not_stay_behind(void)
 {
-    Box *box = boot(2, raft_settings());
+    OrrSettings settings = raft_settings();
+    Box *box;
 
+    settings.maxmemory = 1u << 30;
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box = boot(2, settings);
     (void)say(box, 0, "SET {b}k v");
     run(box, 3 * SECOND);
     T_TRUE(orr_lww_evict(orr_node_lww(box->nodes[0].node), orr_bytes_of_string("{b}k")) ==

@@ -1,0 +1,254 @@
+/* A write also replaces the increments and fields that its member has evicted. */
+#include "lww/blind.h"
+
+#include "wire/decimal.h"
+
+/* The operations that a member has had, if it may have evicted some of them; or NULL. */
+static const Marks *
+seen_by_evicting(const OrrLww *self, const OrrId *member)
+{
+    const Peer *peer = orr_lww_find_peer(self, member);
+
+    if (peer != NULL) {
+        return peer->has_evicted ? peer->seen : NULL;
+    }
+    return self->cache.evicted && orr_id_equal(member, &self->config.self) ? self->seen : NULL;
+}
+
+bool
+orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result)
+{
+    const Marks *seen =
+        result->share_count > 0 ? seen_by_evicting(self, &won->write.stamp.node) : NULL;
+    Mark written = orr_mark_of(&won->write.stamp);
+    GArray *shares = self->shares.evicted;
+    bool changed = false;
+
+    if (seen == NULL) {
+        return false;
+    }
+    g_array_set_size(shares, 0);
+    for (size_t i = 0; i < result->share_count; i++) {
+        OrrCounterShare share = result->shares[i];
+        OrrStamp first = share.stamp;
+
+        orr_stamp_set_mark(&first, orr_lww_start_of(&share));
+        if (lww_counts(&share) && orr_lww_find_share(won, &share) == NULL &&
+            (orr_mark_of(&share.stamp) <= written ||
+             (orr_mark_of(&first) <= written && orr_marks_have(seen, &first)))) {
+            share.known_count = share.count;
+            share.known_sum = share.sum;
+            changed = true;
+        }
+        g_array_append_val(shares, share);
+    }
+    orr_lww_lend_shares(shares, result);
+    return changed;
+}
+
+/* A new life may have followed the delete: begin_life() in writes.c. */
+Mark
+orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write)
+{
+    bool deletes = write->kind == ORR_WRITE_DELETE &&
+                   (!orr_lww_is_set(&write->removed) ||
+                    (write->stamp.incarnation == write->replaced.incarnation + 1 &&
+                     orr_mark_of(&write->stamp) == orr_mark_of(&write->replaced)));
+
+    return deletes && seen_by_evicting(self, &write->stamp.node) != NULL
+               ? orr_mark_of(&write->stamp)
+               : 0;
+}
+
+/* Blind writes. The rules above need the writer's last heartbeat, which may be old or missing.
+ * A note travels with the write. */
+
+/* Increments count only on top of a number, and a string removes earlier fields by itself. */
+static bool
+may_take_increments(const OrrWrite *write)
+{
+    return write->kind == ORR_WRITE_DELETE || orr_decimal_read(write->bytes, &(int64_t){0});
+}
+
+void
+orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value)
+{
+    OrrStamp stamp = value->write.stamp;
+
+    if (self->cache.evicted && !lww_has_value(old) && may_take_increments(&value->write)) {
+        *value = orr_lww_with_note(self, value, &stamp, NOTE_BLIND, orr_mark_of(&stamp));
+    }
+}
+
+/* This member has had every write from before the confirmed heartbeats, so the note takes no
+ * concurrent field that has followed the expiry. */
+void
+orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal)
+{
+    OrrStamp stamp = removal->write.removed;
+    Mark until = MIN(orr_mark_of(&stamp), orr_lww_end_of(&head->value));
+
+    if (!self->cache.evicted || head->name.is_field || lww_has_value(&head->value)) {
+        return;
+    }
+    for (guint i = 0; i < self->peers->len; i++) {
+        int64_t before_ms = CLAMP(lww_peer_at(self, i)->confirmed_ms - 1, 0, MARK_WALL_MAX_MS);
+
+        until = MIN(until, (Mark)before_ms << MARK_LOGICAL_BITS);
+    }
+    *removal = orr_lww_with_note(self, removal, &stamp, NOTE_BLIND,
+                                 MAX(until, orr_mark_of(&removal->write.stamp)));
+}
+
+/* The mark of a note stays when its write gets an earlier stamp (skew.c). */
+Mark
+orr_lww_blind_until(const OrrVersioned *value)
+{
+    Mark mark = 0;
+
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (value->shares[i].count == 0 && value->shares[i].number == NOTE_BLIND) {
+            mark = MAX(mark, (Mark)value->shares[i].sum);
+        }
+    }
+    return MIN(mark, MAX(orr_mark_of(&value->write.stamp), orr_mark_of(&value->write.removed)));
+}
+
+void
+orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result)
+{
+    Mark until = orr_lww_blind_until(side);
+    GArray *shares = self->shares.evicted;
+
+    if (until == 0) {
+        return;
+    }
+    g_array_set_size(shares, (guint)result->share_count); /* they may be there already */
+    for (size_t i = 0; i < result->share_count; i++) {
+        OrrCounterShare share = result->shares[i];
+
+        if (lww_counts(&share) && orr_mark_of(&share.stamp) <= until &&
+            orr_lww_find_share(side, &share) == NULL) {
+            share.known_count = share.count;
+            share.known_sum = share.sum;
+        }
+        g_array_index(shares, OrrCounterShare, i) = share;
+    }
+    orr_lww_lend_shares(shares, result);
+}
+
+void
+orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name)
+{
+    Item item = orr_lww_read_head(self, name);
+    Mark until = orr_lww_blind_until(&item.value);
+
+    if (until != 0) {
+        item = orr_lww_read(self, name);
+        if (lww_has_value(&item.value) && lww_last_write(&item.value) <= until) {
+            orr_lww_remove(self, &item, NULL);
+        }
+    }
+}
+
+/* A sum cannot be split. So if this member has added to a field both before and after the blind
+ * delete of its hash, the whole sum goes, as that of a counter does. Only the writer knows that
+ * its later increments were concurrent with the delete. */
+
+typedef struct Sums {
+    Mark until;
+    const Marks *seen; /* The deleting member has had these operations. */
+    GByteArray *names;
+} Sums;
+
+static bool
+spans_delete(const OrrLww *self, const Sums *sums, const OrrCounterShare *share)
+{
+    OrrStamp first = share->stamp;
+
+    orr_stamp_set_mark(&first, orr_lww_start_of(share));
+    return lww_counts(share) && orr_id_equal(&first.node, &self->config.self) &&
+           orr_mark_of(&share->stamp) > sums->until && orr_mark_of(&first) <= sums->until &&
+           orr_marks_have(sums->seen, &first);
+}
+
+/* A member that had the field has deleted it in the same millisecond as the hash. */
+static void
+list_spanning(OrrLww *self, const Item *field, void *context)
+{
+    const Sums *sums = context;
+
+    for (size_t i = 0; i < field->value.share_count; i++) {
+        if (field->value.write.stamp.wall_ms < orr_mark_ms(sums->until) &&
+            spans_delete(self, sums, &field->value.shares[i])) {
+            orr_put_name(sums->names, &field->name);
+            return;
+        }
+    }
+}
+
+static void
+end_sum(OrrLww *self, const Item *field, void *sums)
+{
+    OrrVersioned rest = field->value;
+    GArray *shares = g_array_set_size(self->shares.evicted, 0);
+
+    for (size_t i = 0; i < rest.share_count; i++) {
+        OrrCounterShare share = rest.shares[i];
+
+        if (spans_delete(self, sums, &share)) {
+            share.known_count = share.count;
+            share.known_sum = share.sum;
+        }
+        g_array_append_val(shares, share);
+    }
+    orr_lww_lend_shares(shares, &rest);
+    orr_lww_pass_on(self, field, &rest);
+}
+
+OrrStamp
+orr_lww_new_blind_write(const OrrLww *self, const OrrVersioned *ours, const OrrVersioned *news)
+{
+    Mark until = orr_lww_blind_until(news);
+
+    for (size_t i = 0; i < news->share_count; i++) {
+        const OrrCounterShare *note = &news->shares[i];
+
+        if (note->count == 0 && note->number == NOTE_BLIND &&
+            orr_mark_of(&note->stamp) == until && until > orr_lww_blind_until(ours) &&
+            !orr_marks_have(self->seen, &note->stamp)) {
+            return note->stamp;
+        }
+    }
+    return (OrrStamp){0};
+}
+
+static Sums
+find_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write)
+{
+    const Peer *writer = orr_lww_find_peer(self, &write->node);
+    Sums sums = {.until = orr_mark_of(write), .names = g_byte_array_new()};
+
+    if (writer != NULL && self->last_increment > sums.until) {
+        sums.seen = writer->seen;
+        orr_lww_walk_fields(self, hash, list_spanning, &sums);
+    }
+    return sums;
+}
+
+bool
+orr_lww_has_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write)
+{
+    g_autoptr(GByteArray) names = find_sums(self, hash, write).names;
+
+    return names->len > 0;
+}
+
+void
+orr_lww_end_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write)
+{
+    Sums sums = find_sums(self, hash, write);
+
+    orr_lww_each(self, sums.names, end_sum, &sums);
+    g_byte_array_unref(sums.names);
+}

@@ -1,0 +1,34 @@
+/* blind.h - writes of a member that may have evicted the old value. Private to lww/. */
+#ifndef ORR_LWW_BLIND_H
+#define ORR_LWW_BLIND_H
+
+#include "lww/member.h"
+
+/* `won` has the winning write of a merge. Replaces the increments in `result` that its writer
+ * may have evicted. Returns false if there are none. */
+bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result);
+/* For the delete of a key whose writer may have evicted its fields, the mark up to which they
+ * go. Otherwise 0. */
+Mark orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write);
+/* Adds NOTE_BLIND to a value that this member has just written over `old`, if it needs one. */
+void orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value);
+/* The same for a removal that takes the expiry in `head` away. Evicted fields of that hash
+ * would otherwise stay for good at a member that is out of reach. */
+void orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal);
+/* The latest mark of such a note; 0 if there is none. */
+Mark orr_lww_blind_until(const OrrVersioned *value);
+/* Takes the increments that a blind write in `side` has replaced out of the result of a merge.
+ */
+void orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result);
+/* Removes a field that has arrived after the blind delete of its hash. */
+void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name);
+
+/* Returns the stamp of a blind write that `news` brings for the first time, or all zeros. */
+OrrStamp orr_lww_new_blind_write(const OrrLww *self, const OrrVersioned *ours,
+                                 const OrrVersioned *news);
+/* These find and remove this member's sums in the fields of a hash that continue past that
+ * write. */
+bool orr_lww_has_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write);
+void orr_lww_end_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write);
+
+#endif
