@@ -46,21 +46,7 @@ orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *res
     return changed;
 }
 
-/* A new life may have followed the delete: begin_life() in writes.c. */
-Mark
-orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write)
-{
-    bool deletes = write->kind == ORR_WRITE_DELETE &&
-                   (!orr_lww_is_set(&write->removed) ||
-                    (write->stamp.incarnation == write->replaced.incarnation + 1 &&
-                     orr_mark_of(&write->stamp) == orr_mark_of(&write->replaced)));
-
-    return deletes && seen_by_evicting(self, &write->stamp.node) != NULL
-               ? orr_mark_of(&write->stamp)
-               : 0;
-}
-
-/* Blind writes. The rules above need the writer's last heartbeat, which may be old or missing.
+/* Blind writes. The rule above needs the writer's last heartbeat, which may be old or missing.
  * A note travels with the write. */
 
 /* Increments count only on top of a number, and a string removes earlier fields by itself. */
@@ -147,6 +133,8 @@ orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name)
         item = orr_lww_read(self, name);
         if (lww_has_value(&item.value) && lww_last_write(&item.value) <= until) {
             orr_lww_remove(self, &item, NULL);
+        } else {
+            orr_lww_end_field(self, &item, until);
         }
     }
 }

@@ -7,9 +7,6 @@
 /* `won` has the winning write of a merge. Replaces the increments in `result` that its writer
  * may have evicted. Returns false if there are none. */
 bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result);
-/* For the delete of a key whose writer may have evicted its fields, the mark up to which they
- * go. Otherwise 0. */
-Mark orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write);
 /* Adds NOTE_BLIND to a value that this member has just written over `old`, if it needs one. */
 void orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value);
 /* The same for a removal that takes the expiry in `head` away. Evicted fields of that hash
@@ -20,7 +17,7 @@ Mark orr_lww_blind_until(const OrrVersioned *value);
 /* Takes the increments that a blind write in `side` has replaced out of the result of a merge.
  */
 void orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result);
-/* Removes a field that has arrived after the blind delete of its hash. */
+/* Removes the old writes of a field that has arrived after the blind delete of its hash. */
 void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name);
 
 /* Returns the stamp of a blind write that `news` brings for the first time, or all zeros. */

@@ -183,6 +183,12 @@ end_field(OrrLww *self, const Item *field, void *context)
 }
 
 void
+orr_lww_end_field(OrrLww *self, const Item *field, Mark end)
+{
+    end_field(self, field, &(Ends){end, end});
+}
+
+void
 orr_lww_end_fields(OrrLww *self, const OrrLwwName *name, Mark own, Mark others)
 {
     if (!name->is_field && orr_lww_has_fields(self, name)) {

@@ -232,14 +232,11 @@ list_shortened(OrrLww *self, const OrrLwwName *name, const OrrVersioned *won,
     }
 }
 
-/* True if the writer may have deleted the item in a way that this member never hears of. */
+/* True if a writer may have deleted an item in a way that this member never hears of. */
 static bool
-may_lack_delete(const OrrLww *self, const OrrStamp *write)
+may_lack_delete(const OrrLww *self)
 {
-    const Peer *writer = orr_lww_find_peer(self, &write->node);
-
-    return !self->settled ||
-           (writer != NULL && lww_is_outdated(self, self->seen, writer->floor));
+    return !self->settled || orr_lww_is_rebuilding(self);
 }
 
 /* True if a delete between the two writes may have been dropped. A delete stays while it is the
@@ -272,7 +269,7 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
                            .reason = verdict->reason,
                            .certain = verdict->first_won
                                           ? !may_have_dropped_delete(self, &verdict->lost.stamp)
-                                          : !may_lack_delete(self, &result->write.stamp)});
+                                          : !may_lack_delete(self)});
     }
     if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
         list_hidden_increments(self, name, result);
@@ -507,7 +504,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
 {
     const OrrLwwName *name = &item->name;
     int order = orr_stamp_compare(&news->write.stamp, &ours->write.stamp);
-    Sequel sequel = {.cleared = order > 0 ? orr_lww_clears_evicted(self, &news->write) : 0};
+    Sequel sequel = {0};
     OrrVersioned result;
 
     if (orr_merge(self->merger, ours, news, &result) != ORR_OK) {
@@ -520,7 +517,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     orr_lww_replace_blindly(self, ours, &result);
     orr_lww_replace_blindly(self, news, &result);
     if (orr_lww_blind_until(news) > orr_lww_blind_until(ours)) {
-        sequel.cleared = MAX(sequel.cleared, orr_lww_blind_until(news));
+        sequel.cleared = orr_lww_blind_until(news);
         sequel.blind = orr_lww_new_blind_write(self, ours, news);
     }
     sequel.repeats = order < 0 && must_repeat(self, ours, news);

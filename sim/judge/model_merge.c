@@ -101,15 +101,18 @@ continues_sum(const Item *item, const ModelWrite *write)
 }
 
 /* A cache that is rebuilt forgets a counter to which it had added before, if its source has
- * evicted that, or seen it end. An increment with a new stamp no longer tells when it began. */
+ * evicted that, or seen it end. An increment with a new stamp no longer tells when it began.
+ * It also forgets its own copy of an evicted counter that another member has continued. */
 static bool
 may_be_forgotten(const Item *item, unsigned index)
 {
     const ModelWrite *write = item->window->writes[index];
-    const ModelHost *hosts = item->window->sight->host->model->hosts;
+    const ModelSight *sight = item->window->sight;
+    const ModelHost *hosts = sight->host->model->hosts;
 
     return item->window->is_cache && has(item->adds, index) &&
-           hosts[write->host].rebuilt_ns >= write->at_ns &&
+           (hosts[write->host].rebuilt_ns >= write->at_ns ||
+            (sight->host->rebuilt_ns >= write->at_ns && sight->key->evicted_ns >= 0)) &&
            (continues_sum(item, write) || !item->window->trusts_clocks);
 }
 
