@@ -123,55 +123,102 @@ orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *re
     orr_lww_lend_shares(shares, result);
 }
 
-void
-orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name)
-{
-    Item item = orr_lww_read_head(self, name);
-    Mark until = orr_lww_blind_until(&item.value);
-
-    if (until != 0) {
-        item = orr_lww_read(self, name);
-        if (lww_has_value(&item.value) && lww_last_write(&item.value) <= until) {
-            orr_lww_remove(self, &item, NULL);
-        } else {
-            orr_lww_end_field(self, &item, until);
-        }
-    }
-}
-
-/* A sum cannot be split. So if this member has added to a field both before and after the blind
- * delete of its hash, the whole sum goes, as that of a counter does. Only the writer knows that
- * its later increments were concurrent with the delete. */
+/* A sum cannot be split. So if a member has added to a field both before the blind delete of
+ * its hash and concurrently with it, the whole sum goes, as that of a counter does. */
 
 typedef struct Sums {
-    Mark until;
-    const Marks *seen; /* The deleting member has had these operations. */
+    OrrStamp write;    /* This is the stamp of the delete. */
+    const Marks *seen; /* Its member has had these operations; NULL: it is unknown. */
+    bool is_new;       /* This member has got the delete just now. */
     GByteArray *names;
 } Sums;
 
-static bool
-spans_delete(const OrrLww *self, const Sums *sums, const OrrCounterShare *share)
+static Sums
+sums_for(const OrrLww *self, const OrrStamp *write)
 {
-    OrrStamp first = share->stamp;
+    const Peer *writer = orr_lww_find_peer(self, &write->node);
+    bool is_own = orr_id_equal(&write->node, &self->config.self);
 
-    orr_stamp_set_mark(&first, orr_lww_start_of(share));
-    return lww_counts(share) && orr_id_equal(&first.node, &self->config.self) &&
-           orr_mark_of(&share->stamp) > sums->until && orr_mark_of(&first) <= sums->until &&
-           orr_marks_have(sums->seen, &first);
+    return (Sums){.write = *write,
+                  .seen = writer != NULL ? writer->seen
+                          : is_own       ? self->seen
+                                         : NULL};
+}
+
+static bool
+is_informed(const OrrVersioned *field, const OrrId *member, Mark until)
+{
+    for (size_t i = 0; i < field->share_count; i++) {
+        const OrrCounterShare *note = &field->shares[i];
+
+        if (note->count == 0 && note->number == NOTE_INFORMED && (Mark)note->sum >= until &&
+            orr_id_equal(&note->stamp.node, member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+orr_lww_note_informed(OrrLww *self, const Item *field, const OrrStamp *stamp,
+                      OrrVersioned *value)
+{
+    Item head = orr_lww_read_head(self, &field->name);
+    Mark until = orr_lww_blind_until(&head.value);
+
+    if (until != 0 && !is_informed(value, &stamp->node, until)) {
+        *value = orr_lww_with_note(self, value, stamp, NOTE_INFORMED, until);
+    }
+}
+
+/* A member that has already dropped the delete writes no note, but its heartbeats have the
+ * delete. */
+static bool
+lacked_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
+              const OrrId *member)
+{
+    const Peer *peer = orr_lww_find_peer(self, member);
+
+    if (peer == NULL) {
+        return sums->is_new && orr_id_equal(member, &self->config.self);
+    }
+    return !peer->is_old && lww_is_in_reach(self, peer) &&
+           !orr_marks_have(peer->seen, &sums->write) &&
+           !is_informed(field, member, orr_mark_of(&sums->write));
 }
 
 /* A member that had the field has deleted it in the same millisecond as the hash. */
+static bool
+spans_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
+             const OrrCounterShare *share)
+{
+    Mark until = orr_mark_of(&sums->write);
+    OrrStamp first = share->stamp;
+
+    orr_stamp_set_mark(&first, orr_lww_start_of(share));
+    return lww_counts(share) && field->write.stamp.wall_ms < sums->write.wall_ms &&
+           orr_mark_of(&share->stamp) > until && orr_mark_of(&first) <= until &&
+           orr_marks_have(sums->seen, &first) && lacked_delete(self, sums, field, &first.node);
+}
+
+static bool
+has_spanning_sum(const OrrLww *self, const Sums *sums, const OrrVersioned *field)
+{
+    for (size_t i = 0; i < field->share_count && sums->seen != NULL; i++) {
+        if (spans_delete(self, sums, field, &field->shares[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 list_spanning(OrrLww *self, const Item *field, void *context)
 {
     const Sums *sums = context;
 
-    for (size_t i = 0; i < field->value.share_count; i++) {
-        if (field->value.write.stamp.wall_ms < orr_mark_ms(sums->until) &&
-            spans_delete(self, sums, &field->value.shares[i])) {
-            orr_put_name(sums->names, &field->name);
-            return;
-        }
+    if (has_spanning_sum(self, sums, &field->value)) {
+        orr_put_name(sums->names, &field->name);
     }
 }
 
@@ -184,7 +231,7 @@ end_sum(OrrLww *self, const Item *field, void *sums)
     for (size_t i = 0; i < rest.share_count; i++) {
         OrrCounterShare share = rest.shares[i];
 
-        if (spans_delete(self, sums, &share)) {
+        if (spans_delete(self, sums, &field->value, &share)) {
             share.known_count = share.count;
             share.known_sum = share.sum;
         }
@@ -194,31 +241,41 @@ end_sum(OrrLww *self, const Item *field, void *sums)
     orr_lww_pass_on(self, field, &rest);
 }
 
-OrrStamp
-orr_lww_new_blind_write(const OrrLww *self, const OrrVersioned *ours, const OrrVersioned *news)
+static OrrStamp
+last_blind_write(const OrrVersioned *head)
 {
-    Mark until = orr_lww_blind_until(news);
+    Mark until = orr_lww_blind_until(head);
 
-    for (size_t i = 0; i < news->share_count; i++) {
-        const OrrCounterShare *note = &news->shares[i];
+    for (size_t i = 0; i < head->share_count; i++) {
+        const OrrCounterShare *note = &head->shares[i];
 
         if (note->count == 0 && note->number == NOTE_BLIND &&
-            orr_mark_of(&note->stamp) == until && until > orr_lww_blind_until(ours) &&
-            !orr_marks_have(self->seen, &note->stamp)) {
+            orr_mark_of(&note->stamp) == until) {
             return note->stamp;
         }
     }
     return (OrrStamp){0};
 }
 
+OrrStamp
+orr_lww_new_blind_write(const OrrLww *self, const OrrVersioned *ours, const OrrVersioned *news)
+{
+    OrrStamp write = last_blind_write(news);
+
+    return orr_mark_of(&write) > orr_lww_blind_until(ours) &&
+                   !orr_marks_have(self->seen, &write)
+               ? write
+               : (OrrStamp){0};
+}
+
 static Sums
 find_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write)
 {
-    const Peer *writer = orr_lww_find_peer(self, &write->node);
-    Sums sums = {.until = orr_mark_of(write), .names = g_byte_array_new()};
+    Sums sums = sums_for(self, write);
 
-    if (writer != NULL && self->last_increment > sums.until) {
-        sums.seen = writer->seen;
+    sums.is_new = true;
+    sums.names = g_byte_array_new();
+    if (sums.seen != NULL && self->last_increment > orr_mark_of(write)) {
         orr_lww_walk_fields(self, hash, list_spanning, &sums);
     }
     return sums;
@@ -239,4 +296,28 @@ orr_lww_end_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *w
 
     orr_lww_each(self, sums.names, end_sum, &sums);
     g_byte_array_unref(sums.names);
+}
+
+void
+orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool was_absent)
+{
+    Item item = orr_lww_read_head(self, name);
+    Mark until = orr_lww_blind_until(&item.value);
+
+    if (until == 0) {
+        return;
+    }
+    OrrStamp write = last_blind_write(&item.value);
+    Sums sums = sums_for(self, &write);
+
+    item = orr_lww_read(self, name);
+    if (was_absent && has_spanning_sum(self, &sums, &item.value)) {
+        end_sum(self, &item, &sums);
+        item = orr_lww_read(self, name);
+    }
+    if (lww_has_value(&item.value) && lww_last_write(&item.value) <= until) {
+        orr_lww_remove(self, &item, NULL);
+    } else {
+        orr_lww_end_field(self, &item, until);
+    }
 }

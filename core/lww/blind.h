@@ -18,12 +18,16 @@ Mark orr_lww_blind_until(const OrrVersioned *value);
  */
 void orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result);
 /* Removes the old writes of a field that has arrived after the blind delete of its hash. */
-void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name);
+void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool was_absent);
+/* Adds NOTE_INFORMED to the new value of a field that this member increments, if it needs one.
+ */
+void orr_lww_note_informed(OrrLww *self, const Item *field, const OrrStamp *stamp,
+                           OrrVersioned *value);
 
 /* Returns the stamp of a blind write that `news` brings for the first time, or all zeros. */
 OrrStamp orr_lww_new_blind_write(const OrrLww *self, const OrrVersioned *ours,
                                  const OrrVersioned *news);
-/* These find and remove this member's sums in the fields of a hash that continue past that
+/* These find and remove the sums in the fields of a hash that continue past that
  * write. */
 bool orr_lww_has_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write);
 void orr_lww_end_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *write);

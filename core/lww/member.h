@@ -71,6 +71,8 @@ typedef enum Note {
     /* The node has written at the mark while it lacked evicted keys. That write also replaces
      * the earlier increments and fields that the node did not have. */
     NOTE_BLIND,
+    /* The node has added to this field after it had the blind write to its hash at the mark. */
+    NOTE_INFORMED,
 } Note;
 
 typedef struct Peer {

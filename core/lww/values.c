@@ -405,7 +405,8 @@ typedef struct Sequel {
     Mark cleared;   /* fields up to this mark, likewise */
     OrrStamp blind; /* See orr_lww_new_blind_write(). */
     int64_t lost_expire_ms;
-    bool valued; /* the item has got a value */
+    bool valued;     /* the item has got a value */
+    bool was_absent; /* The store had nothing of the item. */
 } Sequel;
 
 static void
@@ -453,7 +454,7 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
         clear_evicted(self, name, sequel);
     }
     if (sequel->valued && name->is_field) {
-        orr_lww_clear_late_field(self, name);
+        orr_lww_clear_late_field(self, name, sequel->was_absent);
     }
     if (sequel->lost_expire_ms != 0) {
         orr_lww_restore_expiry(self, name, sequel->lost_expire_ms);
@@ -504,7 +505,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
 {
     const OrrLwwName *name = &item->name;
     int order = orr_stamp_compare(&news->write.stamp, &ours->write.stamp);
-    Sequel sequel = {0};
+    Sequel sequel = {.was_absent = item->digest == 0};
     OrrVersioned result;
 
     if (orr_merge(self->merger, ours, news, &result) != ORR_OK) {

@@ -251,6 +251,9 @@ add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by, int64_t
                    (OrrWrite){.kind = ORR_WRITE_STRING, .bytes = orr_bytes_of_string(text)}, 0);
         return;
     }
+    if (name->is_field && item.value.share_count > 0) {
+        orr_lww_note_informed(self, &item, &stamp, &value);
+    }
     note_timely(self, &value, &stamp, orr_mark_of(&stamp), orr_versioned_expire_ms(&value));
     note_timely(self, &value, &stamp, orr_mark_of(&stamp), hash_expire_ms);
     commit(self, status, &stamp, &item, &value);
