@@ -20,6 +20,8 @@ cluster:
   settings: {coordination: raft, node-timeout: 1s}
 network:
   default: latency 15ms
+disk:
+  default: torn 0%  # The write must not survive by chance.
 timeline:
   - 1s: expect n4 answers SET {b}old 1
   - 4.5s: expect n4 answers SET b 1, WAIT 1 200 -> 1

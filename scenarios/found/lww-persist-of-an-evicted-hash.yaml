@@ -26,6 +26,7 @@ workload:
 
 timeline:
   - 100ms: admin n1 CONFIG SET maxmemory 1mb
+  - 100ms: admin n2 CONFIG SET maxmemory 1gb
   - 200ms: expect n1 answers HSET h f 1, EXPIRE h 100
   - 3.5s:  expect n1 answers HGET h f -> nil
   - 4s:    expect n2 answers PERSIST h -> 1
