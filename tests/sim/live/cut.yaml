@@ -13,7 +13,7 @@ cluster:
 workload:
   - kv:   clients 6  rate 200/s  keys unique  mix set 6 get 3 del 1  timeout 500ms  until 11s
   # A busy machine, too, must delete some keys of shard a before the cut.
-  - gone: clients 4  rate 200/s  keys unique  only slots 0-5000  mix set 1 del 1  timeout 500ms  until 700ms
+  - gone: clients 4  rate 200/s  keys unique  only slots 0..5000  mix set 1 del 1  timeout 500ms  until 700ms
   - near: clients 1  attached to n1  rate 100/s  keys unique  mix set 1  timeout 500ms  until 11s
 
 timeline:
