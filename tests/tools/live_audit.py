@@ -185,9 +185,11 @@ def test_async():
 
 
 def let_rest(cluster):
-    """A member of an lww shard stores once a second which writes it has. After an earlier stop it compares, and repairs itself."""
+    """A member that restarts without a mate or a write on its disk compares, and so repairs itself."""
+    need(lambda: all(member.says(f"lww_peers:{len(shard) - 1}", "INFO", "lww") and member.says("lww_peers_behind:0", "INFO", "lww")
+                     for shard in cluster.shards for member in shard), "all members know each other, and have all writes")
     need(lambda: all(server.says("'complete', 1, b'comparing', 0", "AUDIT", "STATE") for server in cluster.servers), "all members are complete")
-    time.sleep(2.2)
+    time.sleep(2.2)  # A member stores its version vector once a second, and no command shows that.
 
 
 def spread(*words):

@@ -1,6 +1,7 @@
 /* saved.c - what is heard of the cluster goes to disk when there is time. */
 #include "membership/lease_length.h"
 #include "node/internal.h"
+#include "wire/bytes.h"
 
 /* The larger the cluster, the less often a node stores its list of members. */
 #define CONFIG_PAUSE (100 * ORR_NS_PER_MS) /* for each member, between two writes of CONFIG */
@@ -12,6 +13,20 @@ void
 orr_node_saved_begin(OrrNode *node)
 {
     node->saved.members_at = ORR_NEVER;
+}
+
+/* Returns a sum that changes when a member joins or leaves the node's own shard. */
+static uint64_t
+sum_of_mates(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    uint64_t sum = 0;
+
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        sum += orr_member_counts(mate) ? orr_load_u64(mate->id.bytes) : 0;
+    }
+    return sum;
 }
 
 static bool
@@ -77,6 +92,7 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
     if (orr_persist_config(node->persist, &node->context, node->now.mono_ns, out)) {
         node->saved.members_change = change;
         node->saved.members_count = node->context.members->count;
+        node->saved.mates = sum_of_mates(node);
         assignments = node->saved.assignments;
     }
     if (orr_persist_config_op(node->persist) == 0) {
@@ -106,7 +122,14 @@ orr_node_hurry_members(OrrNode *node)
     size_t count = node->context.members->count;
     OrrTime pause = (OrrTime)count * (count <= CONFIG_FEW ? CONFIG_SOON : CONFIG_PAUSE);
 
-    if (count != node->saved.members_count && node->life == ORR_LIFE_UP) {
+    if (node->life != ORR_LIFE_UP) {
+        return;
+    }
+    /* After a restart behind a cut, the node waits only for the mates that its disk names. */
+    if (node->saved.members_change != node->context.members->change &&
+        node->saved.members_count != 0 && node->saved.mates != sum_of_mates(node)) {
+        node->saved.members_at = MIN(node->saved.members_at, node->now.mono_ns + CONFIG_SOON);
+    } else if (count != node->saved.members_count) {
         node->saved.members_at = MIN(node->saved.members_at, node->now.mono_ns + pause);
     }
 }

@@ -14,6 +14,7 @@ typedef struct OrrSaved {
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
+    uint64_t mates;          /* This is the sum of the stored members of its own shard. */
     uint64_t assignments;    /* calls of orr_node_save_assignment() */
     OrrId assigned_to;       /* the shard of the last one */
     uint32_t voters;         /* how many voters the disk says there are; 0: nothing yet */
@@ -30,7 +31,7 @@ OrrTime orr_node_saved_deadline(const OrrNode *node);
 /* Slots were assigned without their previous owner, which would serve them again if the voters
  * forgot that. So the node stores its map now, and confirms it to others only then. */
 void orr_node_save_assignment(OrrNode *node, const OrrId *shard);
-/* Somebody new is written down soon. */
+/* The node stores a new member of the cluster, or of its own shard, soon. */
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */
 void orr_node_save_epoch(OrrNode *node, OrrEffects *out);
