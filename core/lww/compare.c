@@ -234,8 +234,10 @@ source_of(const OrrLww *self, Peer *peer)
 {
     const Compare *compare = &self->compare;
 
+    /* The peer's first answer can be newer than its last heartbeat. */
     return (Source){.peer = peer,
-                    .outdated = lww_is_outdated(self, peer->seen, self->floor),
+                    .outdated = lww_is_outdated(self, peer->seen, self->floor) &&
+                                lww_is_outdated(self, compare->theirs, self->floor),
                     .rebuild = compare->sync.cause == ORR_LWW_REBUILD ? compare->theirs : NULL,
                     .postponed = compare->postponed};
 }
