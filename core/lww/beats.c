@@ -18,6 +18,7 @@ enum {
     BEAT_LEAVING = 1 << 8,
     BEAT_UNSTORED = 1 << 9,
     BEAT_DISK_FAILED = 1 << 10,
+    BEAT_INFORMS = 1 << 11, /* The sender writes NOTE_INFORMED. */
 };
 
 /* These flags and the purges follow the stored vectors, where 0.2.0 stops reading. */
@@ -296,9 +297,9 @@ send_beat(OrrLww *self, Peer *peer)
     orr_lww_begin_message(self, MESSAGE_BEAT);
     orr_put_number(
         bytes,
-        (uint64_t)(BEAT_LIVES | cache_flags(self) | (peer->refusing ? BEAT_REFUSING : 0) |
-                   (self->settled ? BEAT_SETTLED : 0) | (peer->ignored ? BEAT_REPEAT : 0) |
-                   (self->is_unstored ? BEAT_UNSTORED : 0) |
+        (uint64_t)(BEAT_LIVES | BEAT_INFORMS | cache_flags(self) |
+                   (peer->refusing ? BEAT_REFUSING : 0) | (self->settled ? BEAT_SETTLED : 0) |
+                   (peer->ignored ? BEAT_REPEAT : 0) | (self->is_unstored ? BEAT_UNSTORED : 0) |
                    (self->disk_failed ? BEAT_DISK_FAILED : 0) |
                    (self->is_leaving ? BEAT_LEAVING | BEAT_HURRY : 0)));
     orr_put_number(bytes, peer->incarnation);
@@ -452,6 +453,7 @@ take_state(OrrLww *self, Peer *peer, const Beat *beat)
 {
     peer->start = beat->start;
     peer->is_old = (beat->flags & BEAT_LIVES) == 0;
+    peer->informs = (beat->flags & BEAT_INFORMS) != 0;
     orr_lww_name_incarnations(self->merger, !orr_lww_has_old_peer(self));
     peer->stable_ms = beat->stable_ms;
     peer->parted_ms = beat->parted_ms;

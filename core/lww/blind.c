@@ -182,7 +182,7 @@ lacked_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
     if (peer == NULL) {
         return sums->is_new && orr_id_equal(member, &self->config.self);
     }
-    return !peer->is_old && lww_is_in_reach(self, peer) &&
+    return peer->informs && lww_is_in_reach(self, peer) &&
            !orr_marks_have(peer->seen, &sums->write) &&
            !is_informed(field, member, orr_mark_of(&sums->write));
 }

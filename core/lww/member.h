@@ -91,6 +91,7 @@ typedef struct Peer {
     bool knows_us;        /* in this incarnation */
     bool settled;         /* as OrrLww.settled */
     bool is_old;          /* it runs 0.2.0 */
+    bool informs;         /* It writes NOTE_INFORMED, which 0.3.0 does not. */
     int64_t stable_ms;    /* as in OrrLww */
     int64_t parted_ms;
     bool is_cache;
