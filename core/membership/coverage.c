@@ -1,5 +1,6 @@
 #include "membership/coverage.h"
 
+#include "slotmap/runs.h"
 #include "wire/bytes.h"
 
 #define RANGES_MAX 16u
@@ -29,9 +30,11 @@ orr_coverage_encode(const OrrContext *context, uint8_t *buffer, size_t room)
             orr_put_u16(&writer, (uint16_t)slot);
             slot = uncovered == 0 ? ORR_SLOT_COUNT - 1 : slot;
             while (slot + 1 < ORR_SLOT_COUNT && has_owner(context->slotmap, slot + 1)) {
-                slot++;
+                slot = orr_slotmap_run_last(context->slotmap, slot + 1);
             }
             orr_put_u16(&writer, (uint16_t)slot);
+        } else {
+            slot = orr_slotmap_run_last(context->slotmap, slot);
         }
     }
     fact.coverage = orr_bytes(bytes, writer.used);

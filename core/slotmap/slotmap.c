@@ -1,6 +1,7 @@
 #include <orrery/slotmap.h>
 
 #include "slotmap/preview.h"
+#include "slotmap/runs.h"
 
 #include <assert.h>
 #include <glib.h>
@@ -99,6 +100,12 @@ run_end(const OrrSlotMap *map, uint32_t first, uint32_t last)
     }
     return 1 +
            (edges == 0 ? last : MIN(last, word * WORD_BITS + (uint32_t)__builtin_ctzll(edges)));
+}
+
+uint16_t
+orr_slotmap_run_last(const OrrSlotMap *map, uint32_t slot)
+{
+    return (uint16_t)(run_end(map, slot, ORR_SLOT_COUNT - 1) - 1);
 }
 
 /* Notes whether `slot` names another claim than the slot before it. */

@@ -3,6 +3,7 @@
 #include "data/replication_node.h"
 #include "node/base/coordinator.h"
 #include "node/internal.h"
+#include "slotmap/runs.h"
 
 /* Writes a FLUSH record, so that replicas and the log follow. */
 static void
@@ -414,6 +415,8 @@ note_gained_slots(OrrNode *node, const OrrSlotsRecord *claim)
         if (claim->version > 1 && orr_claim_beats(claim, &before.shard, before.version) &&
             !orr_id_equal(&before.shard, &claim->shard) && node->life == ORR_LIFE_UP) {
             orr_replica_reads_on_gain(node, slot);
+        } else {
+            slot = orr_slotmap_run_last(node->context.slotmap, slot);
         }
     }
 }

@@ -18,6 +18,7 @@
 #include "election/kinds.h"
 #include "node/epoch_vote/kind.h"
 #include "node/moves/ranges/range.h"
+#include "slotmap/runs.h"
 
 #define RIVAL_EPOCHS 16u /* A rival that is cut off may have used this many epochs. */
 
@@ -137,8 +138,9 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
     for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         OrrSlotView before = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
 
-        if (orr_claim_beats(claim, &before.shard, before.version) &&
-            may_be_added(node, (uint16_t)slot, &before.shard, is_own)) {
+        if (!orr_claim_beats(claim, &before.shard, before.version)) {
+            slot = orr_slotmap_run_last(node->context.slotmap, slot);
+        } else if (may_be_added(node, (uint16_t)slot, &before.shard, is_own)) {
             orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;
         }
