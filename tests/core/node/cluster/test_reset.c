@@ -291,11 +291,33 @@ test_a_confirmed_epoch_is_the_greatest(void)
     box_free(box);
 }
 
+static void
+test_warns_of_the_last_copy(void)
+{
+    for (int is_last = 0; is_last < 2; is_last++) {
+        Box *box = cluster(ORR_APPENDFSYNC_ALWAYS);
+
+        if (is_last) { /* Without a majority the replica cannot take over. */
+            box_kill(box, 0);
+            box_kill(box, OWNER);
+        }
+        box_run(box, 10 * ORR_NS_PER_S);
+        T_STR_EQ(ask(box, REPLICA, "CLUSTER RESET"), "+OK\r\n");
+        T_TRUE(box_traced(box, "may be the last copy") == is_last);
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
-    TEST(test_ends_at_each_write),        TEST(test_lives_on),
-    TEST(test_comes_back_as_another),     TEST(test_in_the_middle_of_things),
-    TEST(test_waits_for_the_disk),        TEST(test_soft_keeps_its_vote),
-    TEST(test_epochs_are_those_of_redis), TEST(test_a_confirmed_epoch_is_the_greatest),
+    TEST(test_warns_of_the_last_copy),
+    TEST(test_ends_at_each_write),
+    TEST(test_lives_on),
+    TEST(test_comes_back_as_another),
+    TEST(test_in_the_middle_of_things),
+    TEST(test_waits_for_the_disk),
+    TEST(test_soft_keeps_its_vote),
+    TEST(test_epochs_are_those_of_redis),
+    TEST(test_a_confirmed_epoch_is_the_greatest),
 };
 
 T_MAIN("reset", tests)
