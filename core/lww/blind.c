@@ -15,8 +15,34 @@ seen_by_evicting(const OrrLww *self, const OrrId *member)
     return self->cache.evicted && orr_id_equal(member, &self->config.self) ? self->seen : NULL;
 }
 
+static Mark
+informed_until(const OrrVersioned *value, const OrrId *member)
+{
+    for (size_t i = 0; i < value->share_count; i++) {
+        const OrrCounterShare *note = &value->shares[i];
+
+        if (note->count == 0 && note->number == NOTE_INFORMED &&
+            orr_id_equal(&note->stamp.node, member)) {
+            return (Mark)note->sum;
+        }
+    }
+    return 0;
+}
+
+OrrStamp
+orr_lww_first_increment(const OrrVersioned *value, const OrrCounterShare *share)
+{
+    Mark informed = informed_until(value, &share->stamp.node);
+    bool applies = informed != 0 && informed < orr_mark_of(&share->stamp);
+    OrrStamp first = share->stamp;
+
+    orr_stamp_set_mark(&first, MAX(orr_lww_start_of(share), applies ? informed + 1 : 0));
+    return first;
+}
+
 bool
-orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result)
+orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost,
+                        OrrVersioned *result)
 {
     const Marks *seen =
         result->share_count > 0 ? seen_by_evicting(self, &won->write.stamp.node) : NULL;
@@ -24,15 +50,17 @@ orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *res
     GArray *shares = self->shares.evicted;
     bool changed = false;
 
-    if (seen == NULL) {
+    /* The start of a new life has the mark of the delete before it, and replaces nothing more.
+     */
+    if (seen == NULL || (written == orr_mark_of(&lost->write.stamp) &&
+                         orr_id_equal(&won->write.stamp.node, &lost->write.stamp.node))) {
         return false;
     }
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < result->share_count; i++) {
         OrrCounterShare share = result->shares[i];
-        OrrStamp first = share.stamp;
+        OrrStamp first = orr_lww_first_increment(result, &share);
 
-        orr_stamp_set_mark(&first, orr_lww_start_of(&share));
         if (lww_counts(&share) && orr_lww_find_share(won, &share) == NULL &&
             (orr_mark_of(&share.stamp) <= written ||
              (orr_mark_of(&first) <= written && orr_marks_have(seen, &first)))) {
@@ -64,6 +92,19 @@ orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value)
     if (self->cache.evicted && !lww_has_value(old) && may_take_increments(&value->write)) {
         *value = orr_lww_with_note(self, value, &stamp, NOTE_BLIND, orr_mark_of(&stamp));
     }
+}
+
+OrrVersioned
+orr_lww_note_replaced_string(OrrLww *self, const Item *item, const OrrStamp *stamp,
+                             const OrrVersioned *value)
+{
+    const OrrWrite *string = &item->value.write;
+
+    if (item->name.is_field || may_take_increments(string) ||
+        !may_take_increments(&value->write) || orr_marks_have(self->stable, &string->stamp)) {
+        return *value;
+    }
+    return orr_lww_with_note(self, value, stamp, NOTE_BLIND, orr_mark_of(&string->stamp));
 }
 
 /* This member has had every write from before the confirmed heartbeats, so the note takes no
@@ -145,14 +186,15 @@ sums_for(const OrrLww *self, const OrrStamp *write)
                                          : NULL};
 }
 
+/* True if writes have replaced all that this member has added, and it continues that sum. */
 static bool
-is_informed(const OrrVersioned *field, const OrrId *member, Mark until)
+resumes_sum(const OrrVersioned *value, const OrrStamp *stamp)
 {
-    for (size_t i = 0; i < field->share_count; i++) {
-        const OrrCounterShare *note = &field->shares[i];
+    for (size_t i = 0; i < value->share_count; i++) {
+        const OrrCounterShare *share = &value->shares[i];
 
-        if (note->count == 0 && note->number == NOTE_INFORMED && (Mark)note->sum >= until &&
-            orr_id_equal(&note->stamp.node, member)) {
+        if (share->count > 1 && share->known_count + 1 == share->count &&
+            orr_stamp_compare(&share->stamp, stamp) == 0) {
             return true;
         }
     }
@@ -160,13 +202,20 @@ is_informed(const OrrVersioned *field, const OrrId *member, Mark until)
 }
 
 void
-orr_lww_note_informed(OrrLww *self, const Item *field, const OrrStamp *stamp,
+orr_lww_note_informed(OrrLww *self, const OrrLwwName *name, const OrrStamp *stamp,
                       OrrVersioned *value)
 {
-    Item head = orr_lww_read_head(self, &field->name);
-    Mark until = orr_lww_blind_until(&head.value);
+    Mark until = 0;
 
-    if (until != 0 && !is_informed(value, &stamp->node, until)) {
+    if (resumes_sum(value, stamp) &&
+        (self->cache.is_one || self->cache.evicted || orr_lww_backs_cache(self))) {
+        until = orr_mark_of(stamp) - 1;
+    } else if (name->is_field) {
+        Item head = orr_lww_read_head(self, name);
+
+        until = orr_lww_blind_until(&head.value);
+    }
+    if (until != 0 && until > informed_until(value, &stamp->node)) {
         *value = orr_lww_with_note(self, value, stamp, NOTE_INFORMED, until);
     }
 }
@@ -174,8 +223,7 @@ orr_lww_note_informed(OrrLww *self, const Item *field, const OrrStamp *stamp,
 /* A member that has already dropped the delete writes no note, but its heartbeats have the
  * delete. */
 static bool
-lacked_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
-              const OrrId *member)
+lacked_delete(const OrrLww *self, const Sums *sums, const OrrId *member)
 {
     const Peer *peer = orr_lww_find_peer(self, member);
 
@@ -183,8 +231,7 @@ lacked_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
         return sums->is_new && orr_id_equal(member, &self->config.self);
     }
     return peer->informs && lww_is_in_reach(self, peer) &&
-           !orr_marks_have(peer->seen, &sums->write) &&
-           !is_informed(field, member, orr_mark_of(&sums->write));
+           !orr_marks_have(peer->seen, &sums->write);
 }
 
 /* A member that had the field has deleted it in the same millisecond as the hash. */
@@ -193,12 +240,11 @@ spans_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
              const OrrCounterShare *share)
 {
     Mark until = orr_mark_of(&sums->write);
-    OrrStamp first = share->stamp;
+    OrrStamp first = orr_lww_first_increment(field, share);
 
-    orr_stamp_set_mark(&first, orr_lww_start_of(share));
     return lww_counts(share) && field->write.stamp.wall_ms < sums->write.wall_ms &&
            orr_mark_of(&share->stamp) > until && orr_mark_of(&first) <= until &&
-           orr_marks_have(sums->seen, &first) && lacked_delete(self, sums, field, &first.node);
+           orr_marks_have(sums->seen, &first) && lacked_delete(self, sums, &first.node);
 }
 
 static bool
@@ -299,7 +345,7 @@ orr_lww_end_evicted_sums(OrrLww *self, const OrrLwwName *hash, const OrrStamp *w
 }
 
 void
-orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool was_absent)
+orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool has_new_sum)
 {
     Item item = orr_lww_read_head(self, name);
     Mark until = orr_lww_blind_until(&item.value);
@@ -311,7 +357,7 @@ orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool was_absent)
     Sums sums = sums_for(self, &write);
 
     item = orr_lww_read(self, name);
-    if (was_absent && has_spanning_sum(self, &sums, &item.value)) {
+    if (has_new_sum && has_spanning_sum(self, &sums, &item.value)) {
         end_sum(self, &item, &sums);
         item = orr_lww_read(self, name);
     }

@@ -4,24 +4,31 @@
 
 #include "lww/member.h"
 
+/* Returns a stamp at or before the first increment of the share that a blind write may take. */
+OrrStamp orr_lww_first_increment(const OrrVersioned *value, const OrrCounterShare *share);
 /* `won` has the winning write of a merge. Replaces the increments in `result` that its writer
  * may have evicted. Returns false if there are none. */
-bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result);
+bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost,
+                             OrrVersioned *result);
 /* Adds NOTE_BLIND to a value that this member has just written over `old`, if it needs one. */
 void orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value);
 /* The same for a removal that takes the expiry in `head` away. Evicted fields of that hash
  * would otherwise stay for good at a member that is out of reach. */
 void orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal);
+/* A string needs no note, since it removes the earlier fields that it meets. If it is replaced
+ * before all members have it, the result is `value` with that note. */
+OrrVersioned orr_lww_note_replaced_string(OrrLww *self, const Item *item, const OrrStamp *stamp,
+                                          const OrrVersioned *value);
 /* The latest mark of such a note; 0 if there is none. */
 Mark orr_lww_blind_until(const OrrVersioned *value);
 /* Takes the increments that a blind write in `side` has replaced out of the result of a merge.
  */
 void orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result);
 /* Removes the old writes of a field that has arrived after the blind delete of its hash. */
-void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool was_absent);
-/* Adds NOTE_INFORMED to the new value of a field that this member increments, if it needs one.
+void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool has_new_sum);
+/* Adds NOTE_INFORMED to the new value of an item that this member increments, if it needs one.
  */
-void orr_lww_note_informed(OrrLww *self, const Item *field, const OrrStamp *stamp,
+void orr_lww_note_informed(OrrLww *self, const OrrLwwName *name, const OrrStamp *stamp,
                            OrrVersioned *value);
 
 /* Returns the stamp of a blind write that `news` brings for the first time, or all zeros. */

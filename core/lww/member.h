@@ -71,7 +71,8 @@ typedef enum Note {
     /* The node has written at the mark while it lacked evicted keys. That write also replaces
      * the earlier increments and fields that the node did not have. */
     NOTE_BLIND,
-    /* The node has added to this field after it had the blind write to its hash at the mark. */
+    /* No blind write up to the mark takes the node's later sum. The node had that write when it
+       added, or its earlier increments were replaced by then. */
     NOTE_INFORMED,
 } Note;
 

@@ -38,11 +38,10 @@ orr_lww_note_shown(OrrLww *self, const OrrVersioned *value)
 
 /* True if the share has increments that a member with `seen` has had, or may have had. */
 static bool
-began_within(const Marks *seen, const OrrCounterShare *share)
+began_within(const Marks *seen, const OrrVersioned *value, const OrrCounterShare *share)
 {
-    OrrStamp first = share->stamp;
+    OrrStamp first = orr_lww_first_increment(value, share);
 
-    orr_stamp_set_mark(&first, orr_lww_start_of(share));
     return lww_counts(share) && orr_marks_have(seen, &first);
 }
 
@@ -77,7 +76,7 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
         const OrrCounterShare *share = &value->shares[i];
         bool is_old = (lww_counts(share) && orr_mark_of(&share->stamp) <= expired) ||
                       orr_marks_have(seen, &share->stamp) ||
-                      (forgets && began_within(seen, share));
+                      (forgets && began_within(seen, value, share));
 
         if (!is_old || orr_lww_find_share(held, share) != NULL) {
             g_array_append_vals(shares, share, 1);
@@ -405,8 +404,9 @@ typedef struct Sequel {
     Mark cleared;   /* fields up to this mark, likewise */
     OrrStamp blind; /* See orr_lww_new_blind_write(). */
     int64_t lost_expire_ms;
-    bool valued;     /* the item has got a value */
-    bool was_absent; /* The store had nothing of the item. */
+    bool valued;       /* the item has got a value */
+    bool has_new_sum;  /* The item has got a share that it lacked. */
+    bool has_new_base; /* Its increments now count on top of another write. */
 } Sequel;
 
 static void
@@ -453,8 +453,8 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
     if (sequel->cleared != 0 && !name->is_field) {
         clear_evicted(self, name, sequel);
     }
-    if (sequel->valued && name->is_field) {
-        orr_lww_clear_late_field(self, name, sequel->was_absent);
+    if ((sequel->valued || sequel->has_new_sum || sequel->has_new_base) && name->is_field) {
+        orr_lww_clear_late_field(self, name, sequel->has_new_sum);
     }
     if (sequel->lost_expire_ms != 0) {
         orr_lww_restore_expiry(self, name, sequel->lost_expire_ms);
@@ -474,6 +474,18 @@ replaces_more(const OrrVersioned *lost, const OrrVersioned *won)
         const OrrCounterShare *known = orr_lww_find_share(won, &lost->shares[i]);
 
         if (lost->shares[i].known_count > (known != NULL ? known->known_count : 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+has_new_sum(const OrrVersioned *ours, const OrrVersioned *result)
+{
+    for (size_t i = 0; i < result->share_count; i++) {
+        if (lww_counts(&result->shares[i]) &&
+            orr_lww_find_share(ours, &result->shares[i]) == NULL) {
             return true;
         }
     }
@@ -505,16 +517,16 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
 {
     const OrrLwwName *name = &item->name;
     int order = orr_stamp_compare(&news->write.stamp, &ours->write.stamp);
-    Sequel sequel = {.was_absent = item->digest == 0};
+    const OrrVersioned *won = order > 0 ? news : ours;
+    const OrrVersioned *lost = order > 0 ? ours : news;
+    Sequel sequel = {0};
     OrrVersioned result;
 
     if (orr_merge(self->merger, ours, news, &result) != ORR_OK) {
         return ORR_MALFORMED;
     }
-    sequel.replaced =
-        order != 0 && orr_lww_replace_evicted(self, order > 0 ? news : ours, &result);
-    sequel.replaced |=
-        order > 0 ? replaces_more(ours, news) : order < 0 && replaces_more(news, ours);
+    sequel.replaced = order != 0 && orr_lww_replace_evicted(self, won, lost, &result);
+    sequel.replaced |= order != 0 && replaces_more(lost, won);
     orr_lww_replace_blindly(self, ours, &result);
     orr_lww_replace_blindly(self, news, &result);
     if (orr_lww_blind_until(news) > orr_lww_blind_until(ours)) {
@@ -523,12 +535,14 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     }
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
     list_conflicts(self, name, &result);
-    list_shortened(self, name, order > 0 ? news : ours, order > 0 ? ours : news);
+    list_shortened(self, name, won, lost);
     if (self->dropped.was_missed || self->some_absent) {
         list_missed_delete(self, item, news);
     }
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
+    sequel.has_new_sum = has_new_sum(ours, &result);
+    sequel.has_new_base = lww_has_value(&result) && order > 0 && ours->share_count > 0;
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {
         sequel.lost_expire_ms = orr_versioned_expire_ms(&item->value);
     }

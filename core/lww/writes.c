@@ -20,7 +20,13 @@ static void
 commit(OrrLww *self, OrrStatus status, const OrrStamp *stamp, const Item *item,
        const OrrVersioned *value)
 {
+    OrrVersioned noted;
+
     g_assert(status == ORR_OK);
+    if (self->cache.evicted) {
+        noted = orr_lww_note_replaced_string(self, item, stamp, value);
+        value = &noted;
+    }
     orr_lww_append(self, stamp, &item->name, orr_lww_put(self, item, value, ORR_LWW_WRITTEN));
 }
 
@@ -251,8 +257,8 @@ add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by, int64_t
                    (OrrWrite){.kind = ORR_WRITE_STRING, .bytes = orr_bytes_of_string(text)}, 0);
         return;
     }
-    if (name->is_field && item.value.share_count > 0) {
-        orr_lww_note_informed(self, &item, &stamp, &value);
+    if (item.value.share_count > 0) {
+        orr_lww_note_informed(self, name, &stamp, &value);
     }
     note_timely(self, &value, &stamp, orr_mark_of(&stamp), orr_versioned_expire_ms(&value));
     note_timely(self, &value, &stamp, orr_mark_of(&stamp), hash_expire_ms);
