@@ -40,6 +40,47 @@ needs_fresh_answer(const OrrNode *node)
     return node->context.members->voters_named || node->era.kind->streams;
 }
 
+/* The others stop waiting for a member of lww as soon as they hear of its new shard. */
+static bool
+has_stopped_writes(OrrNode *node)
+{
+    return !node->era.kind->merges || orr_node_is_primary(node) ||
+           orr_node_self(node)->shard->slot_count == 0 ||
+           node->era.kind->stop_writes(node, node->now.mono_ns + orr_client_park_ns(node));
+}
+
+static bool
+has_extra_time(const OrrClient *client)
+{
+    return client->park_until != 0 && client->quiesced_in == client->park_until;
+}
+
+/* The disk gets its own time limit if the command has used up its time for the members. */
+static bool
+waits_for_disk(OrrCommandContext *context)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+
+    if (node->data.disk_failed && node->era.kind->merges && !orr_node_is_primary(node)) {
+        orr_reply_error(context->reply, ORR_ERROR_DISK_FAILED);
+        return true;
+    }
+    if (has_stopped_writes(node)) {
+        return false;
+    }
+    if (client->park_until != 0 && node->now.mono_ns >= client->park_until &&
+        !has_extra_time(client)) {
+        client->quiesced_in = client->park_until = node->now.mono_ns + orr_client_park_ns(node);
+    }
+    if (!orr_quiesce_park(node, client)) {
+        orr_reply_error(
+            context->reply,
+            "TRYAGAIN The disk has not yet stored that this member leaves its shard");
+    }
+    return true;
+}
+
 bool
 orr_shard_change_waits(OrrCommandContext *context, const OrrMember *primary)
 {
@@ -47,8 +88,11 @@ orr_shard_change_waits(OrrCommandContext *context, const OrrMember *primary)
     OrrClient *client = orr_command_client(context);
     OrrTime since_ns = needs_fresh_answer(node) ? orr_client_parked_at(node, client) : 0;
 
+    if (has_extra_time(client) && !may_have_last_copy(node, 0)) {
+        return waits_for_disk(context);
+    }
     if (!may_have_last_copy(node, since_ns)) {
-        return orr_quiesce_before_replicate(context);
+        return orr_quiesce_before_replicate(context) || waits_for_disk(context);
     }
     if (may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
         orr_reply_error(
@@ -73,7 +117,7 @@ resume(OrrNode *node, OrrEffects *out)
 
     if (may_have_last_copy(node, since_ns)) {
         (void)orr_copies_probe(node, since_ns);
-    } else if (orr_quiesce_self(node) == ORR_QUIESCE_DONE &&
+    } else if (orr_quiesce_self(node) == ORR_QUIESCE_DONE && has_stopped_writes(node) &&
                orr_node_prepare_replicate(node, &primary, &change, out) == ORR_OK) {
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, "resumes CLUSTER REPLICATE", out);
         (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);

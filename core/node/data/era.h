@@ -97,6 +97,10 @@ typedef struct OrrEraKind {
     /* The node begins to leave, and stays if it is still there at `until`. This and `handed_to`
      * are NULL if only a primary writes. */
     void (*begin_leave)(OrrNode *node, OrrTime until);
+    /* The member takes no writes until then, and afterwards, or after a restart, only when its
+     * shard has confirmed it. Returns true when that is on the disk. It is NULL unless the kind
+     * merges. */
+    bool (*stop_writes)(OrrNode *node, OrrTime until);
     /* Tells whether that member has confirmed all writes that the node must pass on. */
     OrrSharing (*handed_to)(const OrrNode *node, const OrrId *member);
     /* False, with an error in `reply`: a member is out of reach that may still take writes to

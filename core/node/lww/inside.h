@@ -115,7 +115,8 @@ typedef struct OrrLwwInside {
     /* The shard may have changed to async while this member was forgotten. Until its mates deny
      * that, the member takes no writes and starts no election. Stored. */
     bool doubts_era;
-    uint64_t challenge; /* A mate's status is fresh if it repeats this number. */
+    OrrTime stopped_until; /* A CLUSTER REPLICATE keeps that doubt until then. */
+    uint64_t challenge;    /* A mate's status is fresh if it repeats this number. */
     OrrTime challenged_at;
     /* The member is quiet, but no primary has asked it for its last writes yet. One that was
      * forgotten with it never does, so a change to async may have left them out. Stored. */
@@ -197,6 +198,8 @@ void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);
 
 /* readmission.c: returns true if the log has got a record that must be synced. */
 bool orr_era_follow_membership(OrrNode *node, OrrEffects *out);
+/* This is OrrEraKind.stop_writes. */
+bool orr_era_stop_writes(OrrNode *node, OrrTime until);
 
 /* status.c */
 /* Sends the status to the mates that lack it; to all if the flags have changed. */

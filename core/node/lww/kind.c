@@ -315,6 +315,7 @@ const OrrEraKind orr_era_lww = {
     .ask_acks = ask_acks,
     .good_copies = good_copies,
     .begin_leave = begin_leave,
+    .stop_writes = orr_era_stop_writes,
     .handed_to = handed_to,
     .reaches_writers = reaches_writers,
     .summarize = summarize,

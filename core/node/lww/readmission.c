@@ -3,8 +3,12 @@
  * Its shard has not waited for it meanwhile. The shard may have changed to async, so the member
  * first asks its mates for their era. Slots may also have moved in, and deletes may have been
  * dropped, so the member fetches the data as a new one does.
+ *
+ * A member that restarts during CLUSTER REPLICATE asks its mates, too. They may have heard that
+ * it has left, although its disk has the old shard.
  */
 #include "node/base/notes.h"
+#include "node/base/proposals.h"
 #include "node/lww/inside.h"
 
 /* The tokens that the mates have told so far may lack the keys of a move. */
@@ -75,7 +79,8 @@ ask_for_era(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
 
-    if (!self->doubts_era || self->was_forgotten) {
+    if (!self->doubts_era || self->was_forgotten || node->now.mono_ns < self->stopped_until ||
+        orr_map_is_undecided(node, ORR_MAP_REPLICATE) || orr_lww_awaits_log(node)) {
         self->challenge = 0;
         return;
     }
@@ -121,4 +126,19 @@ orr_era_follow_membership(OrrNode *node, OrrEffects *out)
     }
     ask_for_era(node);
     return has_changed;
+}
+
+bool
+orr_era_stop_writes(OrrNode *node, OrrTime until)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    self->stopped_until = until;
+    if (!self->doubts_era) {
+        self->doubts_era = true;
+        orr_era_log(node);
+        orr_node_flush_data(node, node->out);
+        orr_node_lww_sync(node, node->out);
+    }
+    return self->sync_op == 0 && !node->data.disk_failed && !node->data.log_file.restarting;
 }
