@@ -166,12 +166,10 @@ settle(OrrNode *node, OrrEffects *out)
         }
         if (node->slots.own_changed) {
             node->slots.own_changed = false;
-            orr_persist_slots(node->persist, context->slotmap,
-                              &context->members->self->shard->id);
             if (orr_node_may_lose_data(node)) {
                 orr_persist_drained(node->persist, node->drain.ranges, node->drain.count);
             }
-            orr_persist_write(node->persist, node->now, out);
+            orr_node_save_own_slots(node, out);
         }
         node->change_seen = context->members->change;
         node->change++;

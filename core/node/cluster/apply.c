@@ -116,6 +116,9 @@ apply_claim(OrrNode *node, const OrrSlotsRecord *claim, const OrrMapChange *chan
     node->slots.changed = true;
     node->slots.own_changed |=
         orr_id_equal(&claim->shard, own) || orr_slotmap_count(context->slotmap, own) != owned;
+    if (orr_slotmap_count(context->slotmap, own) < owned) {
+        orr_node_note_lost_slots(node);
+    }
     if (node->role.strays && orr_node_leads(node)) {
         orr_node_drop_strays(node, out);
     }

@@ -40,10 +40,57 @@ is_config_outdated(const OrrNode *node)
             orr_persist_has_old_offsets(node->persist, members));
 }
 
+static void
+set_unsaved(OrrNode *node, bool lacks_assignment)
+{
+    node->saved.lacks_assignment = lacks_assignment;
+    node->context.has_unsaved_slots =
+        lacks_assignment || node->saved.losses.saved != node->saved.losses.count;
+}
+
+void
+orr_node_note_lost_slots(OrrNode *node)
+{
+    if (node->era.kind->merges) {
+        node->saved.losses.count++;
+        set_unsaved(node, node->saved.lacks_assignment);
+    }
+}
+
+static void
+on_losses_stored(void *owner, OrrStatus status, uint64_t count, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    (void)out;
+    node->saved.losses.failed = status != ORR_OK;
+    if (status == ORR_OK) {
+        node->saved.losses.saved = count;
+        set_unsaved(node, node->saved.lacks_assignment);
+    }
+}
+
+void
+orr_node_save_own_slots(OrrNode *node, OrrEffects *out)
+{
+    orr_persist_slots(node->persist, node->context.slotmap, &orr_node_self(node)->shard->id);
+    node->saved.losses.failed = false;
+    if (node->saved.losses.saved == node->saved.losses.count) {
+        orr_persist_write(node->persist, node->now, out);
+    } else {
+        (void)orr_persist_commit(node->persist, node->now, on_losses_stored, node,
+                                 node->saved.losses.count, out);
+    }
+}
+
 /* With the housekeeping. */
 void
 orr_node_saved_refresh(OrrNode *node)
 {
+    if (node->saved.losses.failed) {
+        orr_node_save_own_slots(node, node->out);
+    }
     if (node->saved.epoch.failed) {
         node->saved.epoch.failed = false;
         node->saved.epoch.saving = node->saved.epoch.saved;
@@ -69,7 +116,7 @@ on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
         OrrMember *primary =
             shard != NULL ? orr_members_primary_of(node->context.members, shard) : NULL;
 
-        node->context.has_unsaved_slots = false;
+        set_unsaved(node, false);
         if (primary != NULL && primary != orr_node_self(node)) { /* It waits for this probe. */
             orr_detector_probe(node->detector, now.mono_ns, primary, out);
         }
@@ -96,8 +143,8 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
         assignments = node->saved.assignments;
     }
     if (orr_persist_config_op(node->persist) == 0) {
-        node->context.has_unsaved_slots = false;
-    } else if (node->context.has_unsaved_slots) {
+        set_unsaved(node, false);
+    } else if (node->saved.lacks_assignment) {
         (void)orr_gate_hold(node->gate, orr_persist_config_op(node->persist), on_slots_stored,
                             node, assignments);
     }
@@ -110,7 +157,7 @@ orr_node_save_assignment(OrrNode *node, const OrrId *shard)
         node->saved.assignments++;
         node->saved.assigned_to = *shard;
         node->saved.members_at = node->now.mono_ns;
-        node->context.has_unsaved_slots = true;
+        set_unsaved(node, true);
     }
 }
 

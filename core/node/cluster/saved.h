@@ -11,6 +11,12 @@ typedef struct OrrSaved {
         bool failed;      /* the disk would not take it */
         OrrTime again_at; /* not before */
     } epoch;
+    struct {
+        uint64_t count; /* The shard has lost slots so often under lww. */
+        uint64_t saved; /* The disk has so many of these changes. */
+        bool failed;
+    } losses;
+    bool lacks_assignment;   /* The disk lacks the map of orr_node_save_assignment(). */
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
@@ -31,6 +37,11 @@ OrrTime orr_node_saved_deadline(const OrrNode *node);
 /* Slots were assigned without their previous owner, which would serve them again if the voters
  * forgot that. So the node stores its map now, and confirms it to others only then. */
 void orr_node_save_assignment(OrrNode *node, const OrrId *shard);
+/* After a restart, a member of lww serves the slots that its disk names, without a lease. So it
+ * confirms a map in which it has lost slots only when it has synced that, however long it
+ * takes. */
+void orr_node_note_lost_slots(OrrNode *node);
+void orr_node_save_own_slots(OrrNode *node, OrrEffects *out);
 /* The node stores a new member of the cluster, or of its own shard, soon. */
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */
