@@ -104,7 +104,10 @@ orr_lww_note_replaced_string(OrrLww *self, const Item *item, const OrrStamp *sta
         !may_take_increments(&value->write) || orr_marks_have(self->stable, &string->stamp)) {
         return *value;
     }
-    return orr_lww_with_note(self, value, stamp, NOTE_BLIND, orr_mark_of(&string->stamp));
+    /* Under the stamp of the string, the note also takes the sums that continue past it. */
+    return orr_lww_with_note(
+        self, value, orr_lww_same_origin(&string->stamp, stamp) ? &string->stamp : stamp,
+        NOTE_BLIND, orr_mark_of(&string->stamp));
 }
 
 /* This member has had every write from before the confirmed heartbeats, so the note takes no
@@ -242,6 +245,9 @@ spans_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
     Mark until = orr_mark_of(&sums->write);
     OrrStamp first = orr_lww_first_increment(field, share);
 
+    if (share->known_count > 0 && orr_mark_of(&field->write.removed) > until) {
+        return false; /* A member that still had the old part of the sum has removed it. */
+    }
     return lww_counts(share) && field->write.stamp.wall_ms < sums->write.wall_ms &&
            orr_mark_of(&share->stamp) > until && orr_mark_of(&first) <= until &&
            orr_marks_have(sums->seen, &first) && lacked_delete(self, sums, &first.node);
