@@ -205,6 +205,9 @@ _.yaml_ appended, comes first.
 *--unattended*
 	hunt: draw unattended runs, in which a node stays down and operators come late.
 
+*--stale-disk*
+	hunt: draw runs in which a node restarts behind a cut before it has stored a change.
+
 *--routine*
 	hunt: draw routine runs, in which nothing fails and no write may be lost.
 

@@ -14,26 +14,14 @@
  * A routine run has no faults: operators give commands, and one node at a time stops or leaves.
  * In a run with mistakes, one node restarts, mostly empty, and any node gets any command.
  */
-#include "draw.h"
+#include "timeline.h"
 
 #include <string.h>
-
-#define FIRST_MS 1000u
 
 typedef struct Line {
     unsigned at_ms; /* Lines with a trigger have UINT_MAX. */
     char *text;
 } Line;
-
-typedef struct Timeline {
-    SimDraw *draw;
-    GPtrArray *rows[HUNT_PARTS]; /* This run draws from these SimHuntRow. */
-    GArray *moments;             /* Something of the episode begins or ends at these times. */
-    GArray *lines;
-    GPtrArray *closings;
-    bool stops_leaver;
-    unsigned last_ms; /* No command comes later. */
-} Timeline;
 
 static bool
 is_small(const SimDraw *draw)
@@ -121,10 +109,8 @@ switch_features_on(Timeline *self)
     }
 }
 
-/* Replaces the operations by those of one or two features. Rare features get the same chance as
- * common ones. */
-static void
-narrow_operations(Timeline *self)
+void
+sim_draw_narrow_operations(Timeline *self)
 {
     SimDraw *draw = self->draw;
     GPtrArray *rows = self->rows[HUNT_OPERATION];
@@ -146,18 +132,16 @@ narrow_operations(Timeline *self)
     }
 }
 
-/* Each order of magnitude up to `most_ms` is equally likely. */
-static unsigned
-draw_span_ms(SimDraw *draw, unsigned most_ms)
+unsigned
+sim_draw_span_ms(SimDraw *draw, unsigned most_ms)
 {
     unsigned bits = 1 + sim_templates_below(&draw->templates, g_bit_storage(most_ms));
 
     return sim_templates_below(&draw->templates, MIN(1u << bits, most_ms + 1));
 }
 
-/* The bounds are in percent of the node timeout. */
-static unsigned
-draw_between_ms(SimDraw *draw, unsigned least, unsigned most)
+unsigned
+sim_draw_between_ms(SimDraw *draw, unsigned least, unsigned most)
 {
     return 1 + (unsigned)orr_rng_between(&draw->templates.rng,
                                          (int64_t)draw->timeout_ms * least / 100,
@@ -168,7 +152,7 @@ draw_between_ms(SimDraw *draw, unsigned least, unsigned most)
 static unsigned
 draw_long_fault_ms(SimDraw *draw, unsigned least, unsigned most)
 {
-    unsigned lasts_ms = draw_between_ms(draw, least, most);
+    unsigned lasts_ms = sim_draw_between_ms(draw, least, most);
 
     return sim_templates_chance(&draw->templates, is_small(draw) ? 20 : 8)
                ? lasts_ms + 3000 + sim_templates_below(&draw->templates, 4000)
@@ -181,7 +165,7 @@ draw_near_moment_ms(Timeline *self)
     SimTemplates *templates = &self->draw->templates;
     unsigned moment_ms = g_array_index(self->moments, unsigned,
                                        sim_templates_below(templates, self->moments->len));
-    unsigned span_ms = draw_span_ms(self->draw, self->draw->timeout_ms);
+    unsigned span_ms = sim_draw_span_ms(self->draw, self->draw->timeout_ms);
 
     return sim_templates_chance(templates, 80) ? moment_ms + span_ms
                                                : moment_ms - MIN(span_ms, moment_ms);
@@ -222,9 +206,9 @@ add_lines(Timeline *self, const char *commands, unsigned at_ms, const char *trig
     g_array_append_val(self->moments, at_ms);
 }
 
-static void
-draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_ms,
-             unsigned lasts_ms, const char *trigger)
+void
+sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_ms,
+                 unsigned lasts_ms, const char *trigger)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
@@ -269,33 +253,31 @@ draw_strike(Timeline *self)
     g_autofree char *trigger = draw_trigger(self, 15);
     unsigned at_ms = draw_near_moment_ms(self);
     unsigned lasts_ms = sim_templates_chance(&draw->templates, 50)
-                            ? 1 + draw_span_ms(draw, draw->timeout_ms)
-                            : draw_between_ms(draw, 25, 300);
+                            ? 1 + sim_draw_span_ms(draw, draw->timeout_ms)
+                            : sim_draw_between_ms(draw, 25, 300);
     unsigned end_ms = at_ms + lasts_ms;
 
-    draw_command(self,
-                 sim_templates_chance(&draw->templates, trigger != NULL ? 70 : 90)
-                     ? HUNT_FAULT
-                     : HUNT_OPERATION,
-                 "{{primary}|{primary}|{primary}|{replica}|{member}|{any-node}}", at_ms,
-                 lasts_ms, trigger);
+    sim_draw_command(self,
+                     sim_templates_chance(&draw->templates, trigger != NULL ? 70 : 90)
+                         ? HUNT_FAULT
+                         : HUNT_OPERATION,
+                     "{{primary}|{primary}|{primary}|{replica}|{member}|{any-node}}", at_ms,
+                     lasts_ms, trigger);
     g_array_append_val(self->moments, end_ms);
 }
 
-/* Operators give `count` commands, from `at_ms` on. In a full run their times count twice
- * among the moments at which faults strike. */
-static void
-draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms)
+void
+sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms)
 {
     SimDraw *draw = self->draw;
 
     for (unsigned i = sim_templates_number(&draw->templates, count); i > 0; i--) {
-        draw_command(self, HUNT_OPERATION, "{member}", at_ms, 1 + draw_span_ms(draw, lasts_ms),
-                     NULL);
+        sim_draw_command(self, HUNT_OPERATION, "{member}", at_ms,
+                         1 + sim_draw_span_ms(draw, lasts_ms), NULL);
         if (!is_small(draw)) {
             g_array_append_val(self->moments, at_ms);
         }
-        at_ms += draw_span_ms(draw, draw->timeout_ms);
+        at_ms += sim_draw_span_ms(draw, draw->timeout_ms);
     }
 }
 
@@ -312,19 +294,22 @@ draw_episode(Timeline *self, unsigned begin_ms)
     sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
     g_array_set_size(self->moments, 0);
     if (sim_templates_chance(templates, 45) && pick(draw, self->rows[HUNT_LAG]) != NULL) {
-        draw_command(self, HUNT_LAG, "best replica of shard {shard}", begin_ms, lasts_ms, NULL);
+        sim_draw_command(self, HUNT_LAG, "best replica of shard {shard}", begin_ms, lasts_ms,
+                         NULL);
     } else if (sim_templates_chance(templates, 75)) {
-        draw_command(self, HUNT_FAULT, "{{replica}|{replica}|{replica}|{primary}|{any-node}}",
-                     begin_ms, lasts_ms, NULL);
+        sim_draw_command(self, HUNT_FAULT,
+                         "{{replica}|{replica}|{replica}|{primary}|{any-node}}", begin_ms,
+                         lasts_ms, NULL);
     }
-    draw_operations(self, "{1|1|1|2|2|3}", at_ms, lasts_ms);
+    sim_draw_operations(self, "{1|1|1|2|2|3}", at_ms, lasts_ms);
     g_array_append_val(self->moments, end_ms);
     for (unsigned i = sim_templates_number(templates, "{0|0|1|1|1|2|3}"); i > 0; i--) {
         draw_strike(self);
     }
     if (sim_templates_chance(templates, 60)) {
-        draw_command(self, HUNT_DEPOSITION, "{primary}", end_ms - draw_span_ms(draw, lasts_ms),
-                     draw_between_ms(draw, 100, 300), NULL);
+        sim_draw_command(self, HUNT_DEPOSITION, "{primary}",
+                         end_ms - sim_draw_span_ms(draw, lasts_ms),
+                         sim_draw_between_ms(draw, 100, 300), NULL);
     }
     return end_ms;
 }
@@ -336,20 +321,21 @@ draw_relay(Timeline *self, unsigned begin_ms)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
-    unsigned first_ms = draw_between_ms(draw, 20, (draw->traits & HUNT_LWW) != 0 ? 400 : 100);
-    unsigned second_ms = draw_between_ms(draw, 100, 300);
+    unsigned first_ms =
+        sim_draw_between_ms(draw, 20, (draw->traits & HUNT_LWW) != 0 ? 400 : 100);
+    unsigned second_ms = sim_draw_between_ms(draw, 100, 300);
     unsigned swap_ms = begin_ms + first_ms - sim_templates_below(templates, first_ms / 2 + 1);
     unsigned shard = sim_templates_chance(templates, 50) ? draw->home : draw->away;
 
     sim_draw_aim_at(draw, shard);
     sim_draw_choose_replica(draw, shard);
-    draw_command(self, HUNT_RELAY_CUT, "{replica}", begin_ms, first_ms, NULL);
+    sim_draw_command(self, HUNT_RELAY_CUT, "{replica}", begin_ms, first_ms, NULL);
     for (unsigned i = sim_templates_number(templates, "{1|2|3|4}"); i > 0; i--) {
-        draw_command(self, HUNT_RELAY_STEP, "{{primary}|{member}}",
-                     begin_ms + sim_templates_below(templates, first_ms), 0, NULL);
+        sim_draw_command(self, HUNT_RELAY_STEP, "{{primary}|{member}}",
+                         begin_ms + sim_templates_below(templates, first_ms), 0, NULL);
     }
-    draw_command(self, HUNT_RELAY_CUT, "{{primary}|{primary}|{member}}", swap_ms, second_ms,
-                 NULL);
+    sim_draw_command(self, HUNT_RELAY_CUT, "{{primary}|{primary}|{member}}", swap_ms, second_ms,
+                     NULL);
     return swap_ms + second_ms;
 }
 
@@ -363,16 +349,16 @@ draw_one_way_relay(Timeline *self, unsigned begin_ms)
     SimTemplates *templates = &draw->templates;
     unsigned mute_ms = begin_ms + sim_templates_below(templates, 1000);
     unsigned restart_ms = mute_ms + sim_templates_below(templates, 3000);
-    unsigned back_ms = restart_ms + 1 + draw_span_ms(draw, 1000);
+    unsigned back_ms = restart_ms + 1 + sim_draw_span_ms(draw, 1000);
     unsigned end_ms = back_ms + sim_templates_below(templates, 4000);
 
     sim_draw_aim_at(draw, draw->home);
     sim_draw_choose_replica(draw, draw->home);
-    draw_command(self, HUNT_RELAY_CUT, "{replica}", begin_ms, back_ms - begin_ms, NULL);
-    draw_command(self, HUNT_ONE_WAY_CUT, "{{primary}|{primary}|{member}}", mute_ms,
-                 end_ms - mute_ms, NULL);
-    draw_command(self, HUNT_RELAY_STEP, "{{member}|shard {shard}|{members}}", restart_ms, 0,
-                 NULL);
+    sim_draw_command(self, HUNT_RELAY_CUT, "{replica}", begin_ms, back_ms - begin_ms, NULL);
+    sim_draw_command(self, HUNT_ONE_WAY_CUT, "{{primary}|{primary}|{member}}", mute_ms,
+                     end_ms - mute_ms, NULL);
+    sim_draw_command(self, HUNT_RELAY_STEP, "{{member}|shard {shard}|{members}}", restart_ms, 0,
+                     NULL);
     return end_ms;
 }
 
@@ -385,18 +371,18 @@ draw_small_episode(Timeline *self, unsigned begin_ms)
     SimTemplates *templates = &draw->templates;
     unsigned lasts_ms = draw_long_fault_ms(draw, 20, 400);
     unsigned end_ms = begin_ms + lasts_ms;
-    unsigned at_ms = begin_ms + draw_span_ms(draw, lasts_ms / 2);
+    unsigned at_ms = begin_ms + sim_draw_span_ms(draw, lasts_ms / 2);
     unsigned early_ms = sim_templates_number(templates, "{0|2|2|50|250|310}");
     unsigned shard = sim_templates_chance(templates, 50) ? draw->home : draw->away;
 
     sim_draw_aim_at(draw, shard);
     sim_draw_choose_replica(draw, shard);
     g_array_set_size(self->moments, 0);
-    draw_command(self, HUNT_LAG, "{replica}", begin_ms, lasts_ms, NULL);
+    sim_draw_command(self, HUNT_LAG, "{replica}", begin_ms, lasts_ms, NULL);
     g_array_append_val(self->moments, end_ms);
-    draw_operations(self, "{1|1|2|3}", at_ms, lasts_ms);
-    draw_command(self, HUNT_DEPOSITION, "{primary}", end_ms - MIN(early_ms, lasts_ms),
-                 draw_between_ms(draw, 100, 400), NULL);
+    sim_draw_operations(self, "{1|1|2|3}", at_ms, lasts_ms);
+    sim_draw_command(self, HUNT_DEPOSITION, "{primary}", end_ms - MIN(early_ms, lasts_ms),
+                     sim_draw_between_ms(draw, 100, 400), NULL);
     for (unsigned i = sim_templates_number(templates, "{0|1|1|2|3|4}"); i > 0; i--) {
         draw_strike(self);
     }
@@ -409,25 +395,25 @@ draw_readmission(Timeline *self, unsigned begin_ms)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
-    unsigned ban_ms = begin_ms + draw_between_ms(draw, 0, 150);
-    unsigned change_ms = ban_ms + draw_between_ms(draw, 0, 150);
+    unsigned ban_ms = begin_ms + sim_draw_between_ms(draw, 0, 150);
+    unsigned change_ms = ban_ms + sim_draw_between_ms(draw, 0, 150);
     unsigned down_ms = change_ms + draw_long_fault_ms(draw, 0, 300);
-    unsigned back_ms = down_ms + draw_span_ms(draw, draw->timeout_ms);
-    unsigned lasts_ms = draw_between_ms(draw, 100, 600);
+    unsigned back_ms = down_ms + sim_draw_span_ms(draw, draw->timeout_ms);
+    unsigned lasts_ms = sim_draw_between_ms(draw, 100, 600);
 
     sim_draw_aim_at(draw, draw->leaver_shard);
     g_array_set_size(self->moments, 0);
     if (sim_templates_chance(templates, 70)) {
-        draw_command(self, HUNT_RELAY_CUT, "{{leaver}|{leaver}|{leavers}}", begin_ms,
-                     back_ms - begin_ms, NULL);
+        sim_draw_command(self, HUNT_RELAY_CUT, "{{leaver}|{leaver}|{leavers}}", begin_ms,
+                         back_ms - begin_ms, NULL);
     }
-    draw_command(self, HUNT_BAN, "{leaver}", ban_ms, 0, NULL);
+    sim_draw_command(self, HUNT_BAN, "{leaver}", ban_ms, 0, NULL);
     if (sim_templates_chance(templates, 70)) {
-        draw_command(self, HUNT_MISSED_CHANGE, "{primary}", change_ms, 0, NULL);
+        sim_draw_command(self, HUNT_MISSED_CHANGE, "{primary}", change_ms, 0, NULL);
     }
-    draw_operations(self, "{0|0|1|2}", change_ms, down_ms - change_ms);
-    draw_command(self, HUNT_DEPOSITION, "{primary}", down_ms, lasts_ms, NULL);
-    draw_command(self, HUNT_RETURN, "{leaver}", back_ms + 1, 0, NULL);
+    sim_draw_operations(self, "{0|0|1|2}", change_ms, down_ms - change_ms);
+    sim_draw_command(self, HUNT_DEPOSITION, "{primary}", down_ms, lasts_ms, NULL);
+    sim_draw_command(self, HUNT_RETURN, "{leaver}", back_ms + 1, 0, NULL);
     for (unsigned i = sim_templates_number(templates, "{0|0|1|2}"); i > 0; i--) {
         draw_strike(self);
     }
@@ -468,10 +454,10 @@ draw_episodes(Timeline *self)
 
         count += is_relay || is_one_way; /* A relay takes the place of no other episode. */
 
-        at_ms = overlaps ? at_ms + draw_between_ms(draw, 0, 150)
-                         : end_ms + draw_between_ms(draw, 50, 400);
+        at_ms = overlaps ? at_ms + sim_draw_between_ms(draw, 0, 150)
+                         : end_ms + sim_draw_between_ms(draw, 50, 400);
     }
-    draw->settle_ms = self->last_ms + draw_between_ms(draw, 0, 400);
+    draw->settle_ms = self->last_ms + sim_draw_between_ms(draw, 0, 400);
 }
 
 static void
@@ -482,25 +468,26 @@ draw_dense_commands(Timeline *self)
     unsigned gap = sim_templates_number(templates, "{60|120|240}");
     unsigned at_ms = FIRST_MS;
 
-    narrow_operations(self);
+    sim_draw_narrow_operations(self);
     for (unsigned i = sim_templates_number(templates, "{30|45|60}"); i > 0; i--) {
         unsigned choice = sim_templates_below(templates, 100);
-        unsigned lasts_ms = draw_between_ms(draw, 10, 400);
+        unsigned lasts_ms = sim_draw_between_ms(draw, 10, 400);
 
         sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
         if (choice < 45) {
-            draw_command(self, HUNT_OPERATION, "{member}", at_ms, lasts_ms, NULL);
+            sim_draw_command(self, HUNT_OPERATION, "{member}", at_ms, lasts_ms, NULL);
         } else if (choice < 70) {
-            draw_command(self, HUNT_FAULT, "{{member}|{any-node}}", at_ms, lasts_ms, NULL);
+            sim_draw_command(self, HUNT_FAULT, "{{member}|{any-node}}", at_ms, lasts_ms, NULL);
         } else if (choice < 85) {
-            draw_command(self, HUNT_LAG, "{member}", at_ms, lasts_ms, NULL);
+            sim_draw_command(self, HUNT_LAG, "{member}", at_ms, lasts_ms, NULL);
         } else {
-            draw_command(self, HUNT_DEPOSITION, "{primary}", at_ms, lasts_ms, NULL);
+            sim_draw_command(self, HUNT_DEPOSITION, "{primary}", at_ms, lasts_ms, NULL);
         }
-        at_ms += sim_templates_chance(templates, 35) ? draw_span_ms(draw, draw->timeout_ms / 4)
-                                                     : draw_between_ms(draw, 0, gap);
+        at_ms += sim_templates_chance(templates, 35)
+                     ? sim_draw_span_ms(draw, draw->timeout_ms / 4)
+                     : sim_draw_between_ms(draw, 0, gap);
     }
-    draw->settle_ms = self->last_ms + draw_between_ms(draw, 0, 400);
+    draw->settle_ms = self->last_ms + sim_draw_between_ms(draw, 0, 400);
 }
 
 /* Any later event could make a node look again at what it waits for, and so hide that it would
@@ -510,25 +497,25 @@ draw_unattended(Timeline *self)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
-    unsigned lasts_ms = draw_between_ms(draw, 30, 500);
+    unsigned lasts_ms = sim_draw_between_ms(draw, 30, 500);
     unsigned at_ms = FIRST_MS + sim_templates_below(templates, lasts_ms);
     g_autofree char *trigger = NULL;
 
     sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
     if (sim_templates_chance(templates, 60)) {
-        draw_command(self, HUNT_FAULT, "{{replica}|{replica}|{primary}|{any-node}}", FIRST_MS,
-                     lasts_ms, NULL);
+        sim_draw_command(self, HUNT_FAULT, "{{replica}|{replica}|{primary}|{any-node}}",
+                         FIRST_MS, lasts_ms, NULL);
         g_array_set_size(self->moments, 0);
     }
-    narrow_operations(self);
-    draw_operations(self, "{1|2|2|3}", at_ms, lasts_ms);
+    sim_draw_narrow_operations(self);
+    sim_draw_operations(self, "{1|2|2|3}", at_ms, lasts_ms);
     if (sim_templates_chance(templates, 40)) {
-        draw_command(self, HUNT_DEPOSITION, "{primary}", draw_near_moment_ms(self), lasts_ms,
-                     NULL);
+        sim_draw_command(self, HUNT_DEPOSITION, "{primary}", draw_near_moment_ms(self),
+                         lasts_ms, NULL);
     }
     trigger = draw_trigger(self, 25);
-    draw_command(self, HUNT_DEATH, "{{primary}|{primary}|{member}|{any-node}}",
-                 draw_near_moment_ms(self), 0, trigger);
+    sim_draw_command(self, HUNT_DEATH, "{{primary}|{primary}|{member}|{any-node}}",
+                     draw_near_moment_ms(self), 0, trigger);
     draw->alone_ms = 5000 + 8 * draw->timeout_ms;
     draw->settle_ms =
         self->last_ms + sim_templates_number(templates, "{long}") + draw->alone_ms;
@@ -546,11 +533,11 @@ draw_joint_departure(Timeline *self)
     if (sim_templates_chance(&draw->templates, 50)) {
         g_autofree char *failover = g_strdup_printf("admin %s CLUSTER FAILOVER", each[0]);
 
-        add_lines(self, failover, 2 * FIRST_MS - draw_span_ms(draw, 100), NULL);
+        add_lines(self, failover, 2 * FIRST_MS - sim_draw_span_ms(draw, 100), NULL);
     }
     for (char **member = each; *member != NULL; member++) {
-        draw_command(self, HUNT_JOINT_DEPARTURE, *member,
-                     2 * FIRST_MS + draw_span_ms(draw, 200), 0, NULL);
+        sim_draw_command(self, HUNT_JOINT_DEPARTURE, *member,
+                         2 * FIRST_MS + sim_draw_span_ms(draw, 200), 0, NULL);
     }
     draw->settle_ms = self->last_ms + 3 * draw->timeout_ms;
 }
@@ -569,14 +556,14 @@ draw_routine(Timeline *self)
         return;
     }
     for (unsigned i = sim_templates_number(templates, "{1|2|3}"); i > 0; i--) {
-        unsigned lasts_ms = draw_between_ms(draw, 10, 300);
+        unsigned lasts_ms = sim_draw_between_ms(draw, 10, 300);
 
         sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
         g_array_set_size(self->moments, 0);
         g_array_append_val(self->moments, at_ms);
-        draw_operations(self, "{1|2|3|5}", at_ms, lasts_ms);
-        draw_command(self, HUNT_DEPARTURE, "{{primary}|{member}}", draw_near_moment_ms(self),
-                     lasts_ms, NULL);
+        sim_draw_operations(self, "{1|2|3|5}", at_ms, lasts_ms);
+        sim_draw_command(self, HUNT_DEPARTURE, "{{primary}|{member}}",
+                         draw_near_moment_ms(self), lasts_ms, NULL);
         at_ms = self->last_ms + lasts_ms + 1500 + 3 * draw->timeout_ms;
     }
     draw->settle_ms = self->last_ms + 2 * draw->timeout_ms;
@@ -594,17 +581,17 @@ draw_repeated_losses(Timeline *self, unsigned begin_ms)
 
     add_lines(self, slow, begin_ms, NULL);
     for (unsigned i = sim_templates_number(templates, "{2|2|3}"); i > 0; i--) {
-        unsigned down_ms = 1 + draw_span_ms(draw, 2 * draw->timeout_ms);
+        unsigned down_ms = 1 + sim_draw_span_ms(draw, 2 * draw->timeout_ms);
         unsigned at_ms = begin_ms + sim_templates_below(templates, 3 * draw->timeout_ms);
 
-        draw_command(self, HUNT_MISHAP, "{loser}", at_ms, down_ms, NULL);
+        sim_draw_command(self, HUNT_MISHAP, "{loser}", at_ms, down_ms, NULL);
         for (unsigned k = sim_templates_number(templates, "{0|1|2|3}"); k > 0; k--) {
             at_ms = draw_near_moment_ms(self);
-            draw_command(self, HUNT_DURING_REFILL, "{member}", MAX(at_ms, begin_ms), down_ms,
-                         NULL);
+            sim_draw_command(self, HUNT_DURING_REFILL, "{member}", MAX(at_ms, begin_ms),
+                             down_ms, NULL);
         }
     }
-    draw->settle_ms = self->last_ms + draw_between_ms(draw, 200, 1200);
+    draw->settle_ms = self->last_ms + sim_draw_between_ms(draw, 200, 1200);
 }
 
 /* Only one node loses its data, and it does so first. So a copy of the old keys always remains,
@@ -615,8 +602,8 @@ draw_mistakes(Timeline *self)
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
     unsigned begin_ms = 3 * FIRST_MS;
-    unsigned lasts_ms = draw_between_ms(draw, 10, 500);
-    unsigned down_ms = 1 + draw_span_ms(draw, 2 * draw->timeout_ms);
+    unsigned lasts_ms = sim_draw_between_ms(draw, 10, 500);
+    unsigned down_ms = 1 + sim_draw_span_ms(draw, 2 * draw->timeout_ms);
     unsigned moments[] = {begin_ms + down_ms, begin_ms + lasts_ms};
     unsigned shard =
         draw->cluster->shards[draw->home].node_count > 1 && sim_templates_chance(templates, 70)
@@ -632,16 +619,16 @@ draw_mistakes(Timeline *self)
     }
     g_array_append_vals(self->moments, moments, G_N_ELEMENTS(moments));
     if (sim_templates_chance(templates, 70)) {
-        draw_command(self, HUNT_LAG, "{{replica}|{replica}|{member}}", begin_ms, lasts_ms,
-                     NULL);
+        sim_draw_command(self, HUNT_LAG, "{{replica}|{replica}|{member}}", begin_ms, lasts_ms,
+                         NULL);
     }
-    draw_command(self, HUNT_MISHAP, "{{primary}|{member}}", begin_ms, down_ms, NULL);
+    sim_draw_command(self, HUNT_MISHAP, "{{primary}|{member}}", begin_ms, down_ms, NULL);
     for (unsigned i = sim_templates_number(templates, "{3|6|12|24}"); i > 0; i--) {
         SimHuntPart part = sim_templates_chance(templates, 75) ? HUNT_MISTAKE : HUNT_OPERATION;
         unsigned at_ms = draw_near_moment_ms(self);
 
-        draw_command(self, part, "{{member}|{member}|{any-node}}", MAX(at_ms, begin_ms + 1),
-                     down_ms, NULL);
+        sim_draw_command(self, part, "{{member}|{member}|{any-node}}", MAX(at_ms, begin_ms + 1),
+                         down_ms, NULL);
     }
     draw->settle_ms = MAX(self->last_ms, begin_ms + lasts_ms) + 2 * draw->timeout_ms;
 }
@@ -673,6 +660,8 @@ sim_draw_timeline(SimDraw *draw)
         draw_routine(&self);
     } else if ((draw->traits & HUNT_MISTAKES) != 0) {
         draw_mistakes(&self);
+    } else if (draw->size == SIM_HUNT_STALE_DISK) {
+        sim_draw_stale_disk(&self);
     } else {
         draw_episodes(&self);
     }

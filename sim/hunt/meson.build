@@ -7,6 +7,7 @@ sim_sources += files(
   'draw_app.c',
   'draw_closing.c',
   'draw_setup.c',
+  'draw_stale_disk.c',
   'draw_targets.c',
   'draw_timeline.c',
   'page_hunt.c',

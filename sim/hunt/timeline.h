@@ -1,0 +1,35 @@
+/* The files that draw a timeline share this state and these functions. */
+#ifndef SIM_HUNT_TIMELINE_H
+#define SIM_HUNT_TIMELINE_H
+
+#include "draw.h"
+
+#define FIRST_MS 1000u
+
+typedef struct Timeline {
+    SimDraw *draw;
+    GPtrArray *rows[HUNT_PARTS]; /* This run draws from these SimHuntRow. */
+    GArray *moments;             /* Something of the episode begins or ends at these times. */
+    GArray *lines;
+    GPtrArray *closings;
+    bool stops_leaver;
+    unsigned last_ms; /* No command comes later. */
+} Timeline;
+
+void sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_ms,
+                      unsigned lasts_ms, const char *trigger);
+/* Each order of magnitude up to `most_ms` is equally likely. */
+unsigned sim_draw_span_ms(SimDraw *draw, unsigned most_ms);
+/* The bounds are in percent of the node timeout. */
+unsigned sim_draw_between_ms(SimDraw *draw, unsigned least, unsigned most);
+/* Replaces the operations by those of one or two features. Rare features get the same chance as
+ * common ones. */
+void sim_draw_narrow_operations(Timeline *self);
+/* Operators give `count` commands, from `at_ms` on. In a full run their times count twice
+ * among the moments at which faults strike. */
+void sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms);
+
+/* draw_stale_disk.c */
+void sim_draw_stale_disk(Timeline *self);
+
+#endif
