@@ -257,6 +257,10 @@ void orr_owed_free(OrrOwed *owed);
 /* The command that is being judged or run is read again later: a key of it is under way. False:
  * that has lasted long enough, and it is to be answered. */
 bool orr_client_park(OrrNode *node, OrrClient *client);
+/* Another shard may have added the slot, too. Returns true if the command waits, or has been
+ * answered. */
+bool orr_client_waits_for_rivals(OrrNode *node, const OrrCommandContext *context,
+                                 uint16_t number);
 /* A command is parked for this long at most. */
 OrrTime orr_client_park_ns(const OrrNode *node);
 /* When the present command was first parked; now, if it was not. */

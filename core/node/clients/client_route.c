@@ -231,9 +231,8 @@ park(OrrNode *node, const OrrCommandContext *context, const char *error)
     return false;
 }
 
-/* Another shard may have added the slot, too. True: the command waits, or has been answered. */
-static bool
-waits_for_rivals(OrrNode *node, const OrrCommandContext *context, uint16_t number)
+bool
+orr_client_waits_for_rivals(OrrNode *node, const OrrCommandContext *context, uint16_t number)
 {
     return orr_slot_set_has(&node->slots.added, number) &&
            !park(node, context,
@@ -274,7 +273,7 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
         reply_fenced(node, flags);
         return false;
     }
-    if (waits_for_rivals(node, context, number)) {
+    if (orr_client_waits_for_rivals(node, context, number)) {
         return false;
     }
     if (orr_node_awaits_heritage(node, slot)) {
@@ -385,7 +384,7 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
     }
     if (node->era.writes != ORR_WRITES_AS_PRIMARY) {
         return node->era.writes == ORR_WRITES_ALWAYS && orr_id_equal(&slot.shard, &own->id)
-                   ? !waits_for_rivals(node, context, number) &&
+                   ? !orr_client_waits_for_rivals(node, context, number) &&
                          !waits_for_decision(node, context, number)
                    : redirect_to_shard(node, client, "MOVED", number, &slot.shard);
     }

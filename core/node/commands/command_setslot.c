@@ -234,7 +234,8 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
     } else if (orr_mates_find_absent(node, absent)) {
         g_snprintf(text, sizeof text, "ERR " ORR_MATE_ABSENT, absent);
         orr_reply_error(context->reply, text);
-    } else if (!(owned ? awaits_rollback(context, slot, &member->shard->id)
+    } else if (!(owned ? orr_client_waits_for_rivals(node, context, slot) ||
+                             awaits_rollback(context, slot, &member->shard->id)
                        : awaits_late_clients(context, slot))) {
         orr_cluster_trace_admin(context);
         orr_slot_set_put(&node->moves->asked_unopened, slot, false);
@@ -313,7 +314,8 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
         orr_reply_error(context->reply, "ERR The slot is just changing hands; try again");
         return;
     }
-    if (awaits_rollback(context, slot, &to->shard->id)) {
+    if (orr_client_waits_for_rivals(node, context, slot) ||
+        awaits_rollback(context, slot, &to->shard->id)) {
         return;
     }
     if (orr_keyspace_count_slot(context->keyspace, slot) > 0) {

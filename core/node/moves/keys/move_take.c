@@ -431,6 +431,8 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
                !orr_id_equal(&open->peer, &peer->shard->id)) {
         orr_back_begin(node, open, out); /* A third shard has keys; the taker asks again. */
         return;
+    } else if (orr_slot_set_has(&node->slots.added, move->slot)) {
+        return; /* A third shard may still serve the slot; the taker asks again. */
     } else {
         if (orr_take_prepare_gift(node, move->slot, &peer->shard->id)) {
             give(node, peer, &answer, out);

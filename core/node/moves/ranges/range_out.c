@@ -237,6 +237,19 @@ await_target(OrrNode *node, OrrRangeMove *move)
     }
 }
 
+/* Another shard may still serve an added slot, and the target would not wait for that. */
+static bool
+has_unconfirmed_slot(const OrrNode *node, const OrrRangeMove *move)
+{
+    for (guint i = 0; i < move->slots->len && node->slots.added.count > 0; i++) {
+        if (orr_slot_set_overlaps(&node->slots.added,
+                                  g_array_index(move->slots, OrrSlotRange, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 watch(OrrNode *node, OrrRangeMove *move)
 {
@@ -256,6 +269,10 @@ watch(OrrNode *node, OrrRangeMove *move)
                orr_stream_stalled_ns(node, move->out.stream) > pause_max(node, move)) {
         orr_range_fail(node, move, ORR_RANGE_TARGET_GONE,
                        "The target takes no writes, and clients wait for it");
+    } else if (has_unconfirmed_slot(node, move) &&
+               node->now.mono_ns - view->state_since_ns > patience_ns) {
+        orr_range_fail(node, move, ORR_RANGE_SOURCE_GONE,
+                       "A slot was added, and a node of another shard has not confirmed that");
     } else if (waits && node->now.mono_ns - view->state_since_ns > patience_ns &&
                !(move->stored && (move->merges || orr_range_barrier_passed(node, move)))) {
         orr_range_fail(node, move, move->stored ? ORR_RANGE_SOURCE_GONE : ORR_RANGE_TARGET_GONE,
@@ -290,7 +307,8 @@ go_on(OrrNode *node, OrrRangeMove *move)
     }
     orr_stream_send(node, stream, false);
     if (move->stored && !orr_stream_is_full(stream) && orr_node_leads(node) &&
-        orr_range_barrier_passed(node, move) && !awaits_migrate(node, move)) {
+        orr_range_barrier_passed(node, move) && !awaits_migrate(node, move) &&
+        !has_unconfirmed_slot(node, move)) {
         pause_writes(node, move);
     }
     repeat(node, move);
