@@ -354,6 +354,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     peer->probe.had_same_slots |= same_slots;
     peer->probe.serves_same_slots |=
         same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
+        peer->shard == detector->context->members->self->shard && orr_member_is_primary(peer) &&
         (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
         pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
     /* A MEET lacks these flags, because its sender does not know what the receiver can read. */

@@ -25,6 +25,7 @@ static const SimHuntRow changes[] = {
 };
 
 static const SimHuntRow sequels[] = {
+    {1, "admin {any-member} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
     {3, "admin {any-primary} CLUSTER ADDSLOTS {one-slot}", HUNT_KEY_MOVES | HUNT_FORCED,
      HUNT_RESETS, 0, NULL},
     {1, "rebalance slots {busy-slots} to {target} strategy immediate", HUNT_SHARDS, 0,

@@ -108,7 +108,7 @@ typedef struct OrrProbe {
     bool slow;              /* a majority of the voters finds it slow */
     bool new_voter;         /* it reports that it became a voter recently */
     bool had_same_slots;    /* it has reported the slot map that this node had at that time */
-    bool serves_same_slots; /* It has done so as a primary that held back none of its slots. */
+    bool serves_same_slots; /* It has done so as our primary, and held back no slot. */
     bool merges;            /* It has said that it runs lww, or this node must assume that. */
     bool is_replica;        /* Its latest probe or answer said that it is no primary. */
     /* It was a replica when this node was elected, and has not said so since. */

@@ -124,15 +124,32 @@ note_change(OrrNode *node)
     restart_wait(node);
 }
 
+static void
+begin_hold(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        members->list[i]->probe.had_same_slots = false;
+        members->list[i]->probe.serves_same_slots = false;
+    }
+    note_change(node);
+}
+
+static bool
+may_have_rivals(const OrrNode *node)
+{
+    return !orr_node_is_alone(node) && node->election->kind->leases != NULL &&
+           !ORR_PLANTED(&node->config.settings, ADDED_UNHELD);
+}
+
 void
 orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
 {
     const OrrMembers *members = node->context.members;
     bool adds = false;
 
-    if (!orr_id_equal(&claim->shard, &members->self->shard->id) || orr_node_is_alone(node) ||
-        node->election->kind->leases == NULL ||
-        ORR_PLANTED(&node->config.settings, ADDED_UNHELD)) {
+    if (!orr_id_equal(&claim->shard, &members->self->shard->id) || !may_have_rivals(node)) {
         return;
     }
     for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
@@ -145,13 +162,27 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
             adds = true;
         }
     }
-    for (size_t i = 0; adds && i < members->count; i++) {
-        members->list[i]->probe.had_same_slots = false;
-        members->list[i]->probe.serves_same_slots = false;
-    }
     if (adds) {
-        note_change(node);
+        begin_hold(node);
     }
+}
+
+void
+orr_added_join_shard(OrrNode *node, const OrrId *shard)
+{
+    OrrSlotsRecord run;
+
+    if (!may_have_rivals(node)) {
+        return;
+    }
+    node->slots.added = (OrrSlotSet){0};
+    for (uint32_t at = 0;
+         orr_slotmap_next(node->context.slotmap, &at, ORR_SLOT_COUNT - 1, &run) == ORR_OK;) {
+        if (orr_id_equal(&run.shard, shard)) {
+            orr_slot_set_add_range(&node->slots.added, run.range);
+        }
+    }
+    begin_hold(node);
 }
 
 void

@@ -127,6 +127,8 @@ OrrMerge orr_claims_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *ou
 /* A claim is about to be applied, which this node has made if `is_own` is set. Slots that it
  * may add to this shard are not served yet. */
 void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own);
+/* The node is about to join this shard, and does not know which of its slots are held back. */
+void orr_added_join_shard(OrrNode *node, const OrrId *shard);
 /* True if this shard or another runs lww, as while the shards change to it one by one. */
 bool orr_added_meets_lww(const OrrNode *node);
 void orr_added_restore(OrrNode *node, OrrBytes facts);

@@ -29,6 +29,7 @@ orr_membership_replicate(OrrNode *node, const OrrMapChange *change, OrrEffects *
     if (!orr_node_may_leave_shard(node)) {
         return false;
     }
+    orr_added_join_shard(node, &change->member.shard);
     (void)orr_map_apply(node, change, out);
     fact = fact_of(node, &change->member.id);
     orr_gossip_shout(node->context.gossip, &fact, 1, out);

@@ -107,6 +107,9 @@ follow_own_shard(OrrNode *node, const OrrClusterMember *row, OrrEffects *out)
     OrrFact fact;
 
     if (!orr_id_equal(&row->shard, &self->shard->id)) {
+        if (orr_added_meets_lww(node)) {
+            orr_added_join_shard(node, &row->shard);
+        }
         (void)orr_map_apply(node, &change, out);
         fact = orr_member_fact(self, node->now.mono_ns);
         orr_gossip_shout(node->context.gossip, &fact, 1, out);
