@@ -314,6 +314,16 @@ add_slots(const OrrNode *node, OrrSlotRange range, Batch *batch)
     }
 }
 
+/* True if all members have left the shard. The first retries cover a list that is incomplete.
+ */
+static bool
+is_dissolved(const OrrNode *node, const OrrId *id, uint32_t failures)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, id);
+
+    return failures >= BACK_OFF_DOUBLINGS && shard != NULL && shard->mates == NULL;
+}
+
 static void
 begin_move(OrrNode *node, uint32_t slots)
 {
@@ -335,6 +345,10 @@ begin_move(OrrNode *node, uint32_t slots)
     order.slots = (const OrrSlotRange *)(void *)ranges->data;
     order.range_count = ranges->len;
     if (ranges->len == 0 || !orr_ranges_start(node, &order, &self->move, &refusal)) {
+        if (is_dissolved(node, &order.shard, progress->rows[self->target].failures)) {
+            refusal =
+                (OrrRangeRefusal){ORR_RANGE_UNSUPPORTED, "The target has no members left"};
+        }
         fail(node, refusal.failure, refusal.message);
         orr_rebalance_wake(node, node->now.mono_ns + LOOK_NS);
         self->waiting = ORR_REBALANCE_FOR_RETRY;
