@@ -117,8 +117,9 @@ typedef struct OrrClient {
     OrrClientWait waiting;
     OrrTime wait_until;
     OrrTime park_until; /* WAITS_FOR_KEY: no longer than this, however often; or 0 */
-    /* The subject of its FORGET has given this answer in the wait with this end. For REPLICATE,
-     * the wait with this end is only for the disk. */
+    OrrTime
+        disk_wait_until; /* Its REPLICATE waits only for the disk in the wait with this end. */
+    /* The subject of its FORGET has given this answer in the wait with this end. */
     OrrTime quiesced_in;
     OrrQuiescence quiescence;
     bool wait_refused; /* CLIENT UNBLOCK ERROR */

@@ -52,7 +52,7 @@ has_stopped_writes(OrrNode *node)
 static bool
 has_extra_time(const OrrClient *client)
 {
-    return client->park_until != 0 && client->quiesced_in == client->park_until;
+    return client->park_until != 0 && client->disk_wait_until == client->park_until;
 }
 
 /* The disk gets its own time limit if the command has used up its time for the members. */
@@ -71,7 +71,8 @@ waits_for_disk(OrrCommandContext *context)
     }
     if (client->park_until != 0 && node->now.mono_ns >= client->park_until &&
         !has_extra_time(client)) {
-        client->quiesced_in = client->park_until = node->now.mono_ns + orr_client_park_ns(node);
+        client->disk_wait_until = client->park_until =
+            node->now.mono_ns + orr_client_park_ns(node);
     }
     if (!orr_quiesce_park(node, client)) {
         orr_reply_error(
