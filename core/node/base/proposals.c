@@ -123,6 +123,28 @@ is_busy(const OrrNode *node, const OrrMapChange *change)
     return node->proposals.undecided->len >= ORR_PROPOSALS_MAX;
 }
 
+/* A third shard may still serve an added slot, and its next owner would not wait for that. */
+static bool
+passes_on_added_slot(const OrrNode *node, const OrrMapChange *change)
+{
+    const OrrId *own = &orr_node_self(node)->shard->id;
+
+    for (size_t i = 0; i < change->claim_count && node->slots.added.count > 0; i++) {
+        const OrrSlotsRecord *claim = &change->claims[i];
+
+        if (orr_id_is_none(&claim->shard) || orr_id_equal(&claim->shard, own)) {
+            continue;
+        }
+        for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+            if (orr_slot_set_has(&node->slots.added, slot) &&
+                orr_slotmap_owns(node->context.slotmap, (uint16_t)slot, own)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static Proposal *
 add_proposal(OrrNode *node, const OrrMapChange *change, OrrMapReceipt receipt)
 {
@@ -161,6 +183,9 @@ orr_map_propose(OrrNode *node, const OrrMapChange *change, OrrMapReceipt receipt
     }
     if (is_busy(node, change)) {
         return (OrrMapResult){ORR_REFUSED, ORR_ERROR_MAP_BUSY};
+    }
+    if (changes_owners(change) && passes_on_added_slot(node, change)) {
+        return (OrrMapResult){ORR_REFUSED, ORR_ERROR_MAP_UNCONFIRMED};
     }
     own = add_proposal(node, change, receipt);
     own->result = &result;

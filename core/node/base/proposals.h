@@ -14,6 +14,8 @@
 #define ORR_PROPOSALS_MAX 1024u /* that wait for a decision; further ones are refused */
 #define ORR_ERROR_MAP_REFUSED "ERR The cluster did not agree to the change; try again"
 #define ORR_ERROR_MAP_BUSY "TRYAGAIN An earlier change still waits for the cluster's decision"
+#define ORR_ERROR_MAP_UNCONFIRMED                                                              \
+    "TRYAGAIN The slot was added, and a node of another shard has not confirmed that"
 #define ORR_ERROR_MAP_UNDECIDED                                                                \
     "TRYAGAIN The cluster has not decided on the change in time; it may still take effect"
 
@@ -41,7 +43,8 @@ typedef struct OrrMapResult {
 } OrrMapResult;
 
 /* Passes a change to the kind of coordination. Refuses it if an undecided proposal holds one of
- * the slots that it would hold, or asks for the same. A change of owners without claims
+ * the slots that it would hold, or asks for the same, or if it gives an unconfirmed slot
+ * to another shard. A change of owners without claims
  * succeeds at once. */
 OrrMapResult orr_map_propose(OrrNode *node, const OrrMapChange *change, OrrMapReceipt receipt,
                              OrrEffects *out);

@@ -15,10 +15,12 @@ is_well(const OrrMember *member)
            member->probe.suspicion == ORR_SUSPICION_NONE;
 }
 
+/* A node that is no cache would not give the slots back. */
 bool
 orr_node_takes_slots(const OrrMember *member)
 {
-    return member->shard->slot_count > 0 && orr_member_is_primary(member) && is_well(member);
+    return member->shard->slot_count > 0 && !member->probe.keeps_data &&
+           orr_member_is_primary(member) && is_well(member);
 }
 
 /* Lists the drained shard, and the healthy ones with at most `most` slots. Returns the share of
