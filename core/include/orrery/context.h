@@ -77,7 +77,7 @@ typedef struct OrrContext {
 
     bool holds_slots; /* Some slots of its shard are new, and another shard may have them, too.
                        */
-    bool merges;      /* It runs lww, so it accepts writes without a lease. */
+    bool merges;      /* It runs or begins lww, so it accepts writes without a lease. */
     bool misses_lww;  /* A failed member of another shard may run lww. */
     bool has_keys;    /* The node sets this together with `founding`. */
     /* The node is new, a seed is silent, and it knows the owners of at most half of the slots.

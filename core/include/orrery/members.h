@@ -71,6 +71,7 @@ typedef struct OrrShard {
     OrrTime dead_since;
     /* One bit, chosen by the id, is set for each member whose tombstone has expired. */
     uint64_t expired_bans;
+    bool may_run_lww; /* The Raft log has allowed the shard to change to lww. */
     /* A replica that does not have the data up to this offset may not replace the primary. */
     uint64_t required_offset;
     uint64_t required_since;     /* `since` had this value when that offset was set. */

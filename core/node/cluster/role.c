@@ -95,7 +95,7 @@ may_have_lost_data(const OrrNode *node, const OrrMember *mate)
 static bool
 is_left_behind(const OrrNode *node, const OrrMember *mate)
 {
-    return node->context.merges && !orr_member_can(mate, ORR_CAN_LWW) &&
+    return node->era.kind->merges && !orr_member_can(mate, ORR_CAN_LWW) &&
            orr_keyspace_count(node->keyspace) > 0;
 }
 

@@ -151,6 +151,7 @@ typedef struct OrrEraChange {
 typedef struct OrrEraState {
     const OrrEraKind *kind;
     OrrWrites writes;
+    bool announces_lww; /* This primary is about to begin lww, and its probes say so. */
     /* NULL until this node, its files or another member of its shard name a second kind. */
     const OrrEraChange *change;
 } OrrEraState;

@@ -33,7 +33,7 @@ restart_wait(OrrNode *node)
 static bool
 may_be_rival(const OrrNode *node, const OrrMember *member)
 {
-    bool merges = node->era.kind->merges || member->probe.merges;
+    bool merges = node->era.kind->merges || orr_member_may_merge(member);
     bool is_gone = !merges && member->state == ORR_MEMBER_FAILED &&
                    orr_detector_process_dead(node->detector, member);
     bool may_serve =
@@ -67,7 +67,7 @@ orr_added_meets_lww(const OrrNode *node)
     bool found = node->era.kind->merges;
 
     for (size_t i = 0; i < members->count && !found; i++) {
-        found = members->list[i]->probe.merges && orr_member_counts(members->list[i]) &&
+        found = orr_member_may_merge(members->list[i]) &&
                 members->list[i]->shard != members->self->shard;
     }
     return found;
@@ -80,7 +80,7 @@ has_dead_lww_member(const OrrNode *node, const OrrId *shard_id)
 
     for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
          mate = mate->next_mate) {
-        if (mate->probe.merges && mate->state == ORR_MEMBER_FAILED) {
+        if (mate->state == ORR_MEMBER_FAILED && orr_member_may_merge(mate)) {
             return true;
         }
     }
@@ -99,20 +99,26 @@ is_served_by_primary(const OrrNode *node)
     return false;
 }
 
-/* A node that hears of the claim may have missed that the slots were given up, even by its own
+/* A node that hears of a claim may have missed that the slots were given up, even by its own
  * shard. A primary with a lease does not hold them then, because that would delay every move.
- * Under lww only a move of ranges stops the members of the previous owner. */
+ */
 static bool
-may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_own)
+may_have_missed_release(const OrrNode *node)
+{
+    return !orr_node_is_primary(node) || (!orr_node_leads(node) && orr_added_meets_lww(node));
+}
+
+/* Under lww only a move of ranges stops the members of the previous owner. */
+static bool
+may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_doubtful)
 {
     if (orr_id_equal(owner, &orr_node_self(node)->shard->id)) {
-        return !is_own && !orr_node_is_primary(node) && !node->era.kind->merges;
+        return is_doubtful && !node->era.kind->merges;
     }
     if (node->era.kind->merges) {
         return orr_ranges_of_slot(node, slot) == NULL;
     }
-    return orr_id_is_none(owner) || (!is_own && !orr_node_is_primary(node)) ||
-           has_dead_lww_member(node, owner);
+    return orr_id_is_none(owner) || is_doubtful || has_dead_lww_member(node, owner);
 }
 
 static void
@@ -133,6 +139,7 @@ begin_hold(OrrNode *node)
         members->list[i]->probe.had_same_slots = false;
         members->list[i]->probe.serves_same_slots = false;
     }
+    orr_vote_state(node)->merging_members_at = 0; /* The reason for the hold is stored, too. */
     note_change(node);
 }
 
@@ -148,16 +155,18 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
 {
     const OrrMembers *members = node->context.members;
     bool adds = false;
+    bool is_doubtful;
 
     if (!orr_id_equal(&claim->shard, &members->self->shard->id) || !may_have_rivals(node)) {
         return;
     }
+    is_doubtful = !is_own && may_have_missed_release(node);
     for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         OrrSlotView before = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
 
         if (!orr_claim_beats(claim, &before.shard, before.version)) {
             slot = orr_slotmap_run_last(node->context.slotmap, slot);
-        } else if (may_be_added(node, (uint16_t)slot, &before.shard, is_own)) {
+        } else if (may_be_added(node, (uint16_t)slot, &before.shard, is_doubtful)) {
             orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;
         }

@@ -145,6 +145,7 @@ bool orr_configured_settle(OrrNode *node, const OrrSlotsRecord *claim, OrrEffect
 
 /* merging_members.c */
 
+bool orr_member_may_merge(const OrrMember *member);
 void orr_merging_members_restore(OrrNode *node, bool has_lww_member);
 void orr_merging_members_settle(OrrNode *node, OrrEffects *out);
 

@@ -6,6 +6,19 @@
  * so in its probes, and the receivers assume lww of all failed members. */
 #include "node/epoch_vote/kind.h"
 
+/* A member follows its shard to lww before it sends its next probe. */
+bool
+orr_member_may_merge(const OrrMember *member)
+{
+    bool found = member->shard->may_run_lww;
+
+    for (const OrrMember *mate = member->shard->mates; mate != NULL && !found;
+         mate = mate->next_mate) {
+        found = mate->probe.merges && orr_member_counts(mate);
+    }
+    return found && orr_member_counts(member);
+}
+
 void
 orr_merging_members_restore(OrrNode *node, bool has_lww_member)
 {
@@ -26,7 +39,7 @@ orr_merging_members_settle(OrrNode *node, OrrEffects *out)
     OrrVoteState *state = orr_vote_state(node);
     bool has_lww_member = false;
 
-    node->context.merges = node->era.kind->merges;
+    node->context.merges = node->era.kind->merges || node->era.announces_lww;
     if (node->now.mono_ns < state->merging_members_at) {
         return;
     }
@@ -35,8 +48,7 @@ orr_merging_members_settle(OrrNode *node, OrrEffects *out)
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (member->probe.merges && orr_member_counts(member) &&
-            member->shard != members->self->shard) {
+        if (orr_member_may_merge(member) && member->shard != members->self->shard) {
             has_lww_member = true;
             node->context.misses_lww |= member->state == ORR_MEMBER_FAILED;
         }

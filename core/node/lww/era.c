@@ -500,7 +500,9 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
     OrrLwwInside *self = node->lww.inside;
     bool is_lww = node->lww.machine != NULL;
     uint64_t proposal = self->proposal;
+    bool has_announced = node->era.announces_lww;
 
+    node->era.announces_lww = false;
     self->obstacle = NULL;
     self->proposal = 0;
     if (!is_lww || !orr_node_is_primary(node) || orr_node_wants_lww(node) ||
@@ -532,6 +534,9 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
         self->obstacle = "a member runs release 0.2.0";
     } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
         self->obstacle = find_obstacle(node, moves_keys);
+        if (self->obstacle == NULL && !is_lww && !orr_era_announce(node, has_announced, out)) {
+            self->obstacle = "other shards have yet to hear of the change";
+        }
         if (self->obstacle == NULL && may_begin_era(node, out) && !is_lww) {
             self->obstacle = propose(node, proposal);
         }

@@ -99,6 +99,10 @@ typedef struct OrrLwwInside {
      * quiet mates. Empty: they are not quiet yet. */
     GByteArray *last_merged;
     OrrTime unready_at; /* A mate has last restarted or held up the change to async then. */
+    struct {
+        OrrTime round_at; /* The present round of probes began then. */
+        unsigned rounds_left;
+    } announcement;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     struct {
         uint64_t end; /* The last command that wrote several keys includes this position. */
@@ -202,6 +206,9 @@ bool orr_era_follow_membership(OrrNode *node, OrrEffects *out);
 bool orr_era_stop_writes(OrrNode *node, OrrTime until);
 
 /* status.c */
+/* Tells the other shards that this primary begins lww. Returns true once they know. The
+ * announcement starts anew unless it `continues` that of the last step. */
+bool orr_era_announce(OrrNode *node, bool continues, OrrEffects *out);
 /* Sends the status to the mates that lack it; to all if the flags have changed. */
 void orr_era_tell_status(OrrNode *node, uint8_t flags);
 void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message);

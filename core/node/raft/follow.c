@@ -217,6 +217,20 @@ follow_slots(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* A shard may be cut off before any of its probes has told of its change to lww. */
+static void
+follow_eras(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->shard_count; i++) {
+        OrrShard *shard = members->shards[i];
+        const OrrClusterShard *row = orr_cluster_map_shard(node->consensus->map, &shard->id);
+
+        shard->may_run_lww = row != NULL && row->era % 2 == 1;
+    }
+}
+
 static void
 follow_plan(OrrNode *node, OrrEffects *out)
 {
@@ -241,6 +255,7 @@ follow_tables(OrrNode *node, bool is_first, OrrEffects *out)
     const OrrClusterMap *map = node->consensus->map;
     const OrrClusterShard *led;
 
+    follow_eras(node);
     follow_own_shard(node, orr_cluster_map_member(map, &node->sender.self), out);
     led = orr_consensus_led_shard(node);
     for (guint i = 0; i < map->shards->len; i++) {
