@@ -53,14 +53,29 @@ common_ancestor(const ModelWrite *a, const ModelWrite *b)
     return a;
 }
 
-/* A cache may lose anything when a key changes hands, or its node starts again. */
+void
+sim_model_note_cache(ModelHost *host)
+{
+    if (host->cache_term != host->term &&
+        orr_replication_kind(&host->host->config.settings)->may_lose_data) {
+        host->cache_term = host->term;
+        host->cache_term_ns = host->model->world->now_ns;
+    }
+}
+
+/* A cache may lose anything when a key changes hands, or its node starts again. The model may
+ * notice that only when the node has got another setting. */
 static bool
 cache_may_lose(const ModelSight *sight)
 {
     const ModelHost *host = sight->host;
+    const ModelKey *key = sight->key;
+    bool is_cache = orr_replication_kind(&host->host->config.settings)->may_lose_data;
 
-    return orr_replication_kind(&host->host->config.settings)->may_lose_data &&
-           (sight->key->seen_at != host->host->index || sight->key->seen_in != host->term);
+    if (key->seen_at != host->host->index) {
+        return is_cache || (host->cache_term > 0 && key->tip->at_ns <= host->cache_term_ns);
+    }
+    return is_cache ? key->seen_in != host->term : key->seen_in < host->cache_term;
 }
 
 static bool

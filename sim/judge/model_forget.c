@@ -133,6 +133,31 @@ sim_model_note_new_forgets(const ModelHost *host)
     }
 }
 
+bool
+sim_model_has_unaware_member(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+    OrrLwwPeerView peer;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *mate = &model->hosts[i];
+        const OrrLww *machine =
+            mate->host->node != NULL ? orr_node_lww(mate->host->node) : NULL;
+
+        if (machine == NULL || mate->shard != host->shard || mate->is_forgotten) {
+            continue;
+        }
+        for (size_t k = 0; orr_lww_peer(machine, k, &peer) == ORR_OK; k++) {
+            uint32_t index = sim_roster_index(model->world->names, SIM_ROSTER_NODE, &peer.id);
+
+            if (index < model->world->host_count && model->hosts[index].is_forgotten) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void
 sim_model_note_members(const ModelHost *host, const OrrTrace *trace)
 {

@@ -576,6 +576,7 @@ sim_model_look(ModelHost *host)
         host->slots_digest = view.slots_digest;
         host->term++;
     }
+    sim_model_note_cache(host);
     if (!host->has_copy && view.merging && host->wiped_ns > 0 && !has_other_copy(host)) {
         risk_own_slots(host, &view.shard); /* The shard may have run async before. */
     }

@@ -412,7 +412,7 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
         }
     }
     set_base(&sight, &agreed.data);
-    if (all_have_it) {
+    if (all_have_it && key->evicted_ns >= 0 && !sim_model_has_unaware_member(sight.host)) {
         key->evicted_ns = -1;
     }
 }

@@ -229,12 +229,14 @@ typedef struct ModelHost {
     OrrTime followed_ns; /* It was last seen to follow a primary at this time. */
     OrrTime served_ns;   /* It was last seen to serve as primary at this time. */
     OrrTime restarted_ns;
-    OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
-    OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
-    OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
-    OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */
-    int64_t clock_ms;    /* its cluster clock in its last step */
-    uint64_t rebuilds;   /* that its process had finished at the last look */
+    OrrTime no_sync_ns;    /* The node last ran with `appendfsync: no` at this time. */
+    OrrTime unsynced_ns;   /* writes from then on were not synced for certain at that restart */
+    OrrTime wiped_ns;      /* when its disk last lost synced data; or -1 */
+    OrrTime rebuilt_ns;    /* lww: when it was last seen in or after a new rebuild; or 0 */
+    int64_t clock_ms;      /* its cluster clock in its last step */
+    uint32_t cache_term;   /* This was its last term with `replication: cache`, or 0. */
+    OrrTime cache_term_ns; /* The model first saw that term then. */
+    uint64_t rebuilds;     /* that its process had finished at the last look */
     OrrTime forced_until_ns; /* Under lww, that command counts until this time. */
     OrrTime gap_ns;          /* when it last called its ledger incomplete; or -1 */
     GArray *progress;        /* of ModelProgress, in order of time */
@@ -374,6 +376,9 @@ void sim_model_note_members(const ModelHost *host, const OrrTrace *trace);
 /* Takes notice of a FORGET that the node has carried out in this step. The traces of a step
  * arrive after its commands. */
 void sim_model_note_new_forgets(const ModelHost *host);
+/* True if an lww member of the host's shard has not heard of a FORGET, and so may still be
+ * rebuilt from the forgotten member. */
+bool sim_model_has_unaware_member(const ModelHost *host);
 /* A node returns to its shard, and may have writes that no base of lww has. */
 void sim_model_drop_bases(const ModelHost *host);
 
@@ -425,6 +430,7 @@ void sim_model_note_lost_copy(ModelHost *host, bool is_empty);
 
 /* The host has started or become a primary, so as a cache it may have lost keys. */
 void sim_model_begin_term(ModelHost *host);
+void sim_model_note_cache(ModelHost *host);
 /* True if the data can be the result of this write, less some parts that have expired. */
 bool sim_model_is_result(const SimModel *model, const ModelWrite *write, const ModelData *data);
 /* Checks the data, and moves the tip of the key to the write that explains it. */
