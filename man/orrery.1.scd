@@ -208,6 +208,9 @@ _.yaml_ appended, comes first.
 *--stale-disk*
 	hunt: draw runs in which a node restarts behind a cut before it has stored a change.
 
+*--reassign*
+	hunt: draw runs in which other shards take a slot from an absent one.
+
 *--routine*
 	hunt: draw routine runs, in which nothing fails and no write may be lost.
 

@@ -45,6 +45,7 @@ const SimOption sim_hunt_options[] = {
     {"routine", 0, NULL, "Draw routine runs, in which nothing fails and no write may be lost"},
     {"mistakes", 0, NULL, "Draw runs in which operators send commands to the wrong nodes"},
     {"stale-disk", 0, NULL, "Draw runs in which a node restarts before it has stored a change"},
+    {"reassign", 0, NULL, "Draw runs in which other shards take a slot from an absent one"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
     SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
@@ -498,11 +499,13 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
                  : sim_options_has(options, "routine")    ? SIM_HUNT_ROUTINE
                  : sim_options_has(options, "mistakes")   ? SIM_HUNT_MISTAKES
                  : sim_options_has(options, "stale-disk") ? SIM_HUNT_STALE_DISK
+                 : sim_options_has(options, "reassign")   ? SIM_HUNT_REASSIGN
                                                           : SIM_HUNT_FULL;
     if (overrides.app != NULL && self->size != SIM_HUNT_FULL) {
-        sim_options_usage("hunt",
-                          "with --app, the file sets the size of a run; leave --small, "
-                          "--dense, --unattended, --routine, --mistakes and --stale-disk out");
+        sim_options_usage(
+            "hunt",
+            "with --app, the file sets the size of a run; leave --small, "
+            "--dense, --unattended, --routine, --mistakes, --reassign and --stale-disk out");
         return false;
     }
     self->sets = (SimOverrides){

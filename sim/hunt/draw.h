@@ -22,6 +22,7 @@ typedef enum SimHuntSize {
     SIM_HUNT_ROUTINE,    /* Operators work on a small cluster, and nothing fails. */
     SIM_HUNT_MISTAKES,   /* One node loses its data, and operators send commands to any node. */
     SIM_HUNT_STALE_DISK, /* A node restarts behind a cut before it has stored a change. */
+    SIM_HUNT_REASSIGN,   /* Operators give the slot of an absent shard to other shards. */
 } SimHuntSize;
 
 /* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose

@@ -1,3 +1,18 @@
+/* The hunt draws runs here in which a node behind a cut has an outdated map of the slots. */
+#include "timeline.h"
+
+static void
+draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
+          unsigned lasts_ms)
+{
+    g_autoptr(GPtrArray) rows = g_ptr_array_new();
+
+    for (const SimHuntRow *row = table; row->weight != 0; row++) {
+        g_ptr_array_add(rows, (gpointer)(uintptr_t)row);
+    }
+    sim_draw_among(self, rows, victims, at_ms, lasts_ms, NULL);
+}
+
 /* In these runs a node forgets a change that the others have already heard of:
  *
  *     |--- its disk is slow or full ---|
@@ -5,53 +20,6 @@
  *                    |------ it restarts behind a cut ------|
  *                              ^ ^ operators build on the change
  */
-#include "timeline.h"
-
-#define SHIFTS (HUNT_REMOVED | HUNT_CHANGES_SHARD)
-
-static const SimHuntRow lags[] = {
-    {5, "disk slow {node} sync {100|300|900}ms  for {lasts}", 0, 0, HUNT_SLOW_DISK, NULL},
-    {2, "disk full {node}  for {lasts}", 0, 0, HUNT_SLOW_DISK, NULL},
-    {0},
-};
-
-static const SimHuntRow changes[] = {
-    {3, "admin {node} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
-    {1, "admin {any-member} CLUSTER REPLICATE {member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
-    {3, "admin {primary} CLUSTER DELSLOTS {one-slot}", HUNT_SHARDS, HUNT_RESETS,
-     HUNT_KEY_MOVES | HUNT_FORCED, "admin primaries CLUSTER ADDSLOTS {one-slot}"},
-    {1, "failover {replica}", HUNT_REPLICAS, 0, 0, NULL},
-    {0},
-};
-
-static const SimHuntRow sequels[] = {
-    {1, "admin {any-member} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
-    {3, "admin {any-primary} CLUSTER ADDSLOTS {one-slot}", HUNT_KEY_MOVES | HUNT_FORCED,
-     HUNT_RESETS, 0, NULL},
-    {1, "rebalance slots {busy-slots} to {target} strategy immediate", HUNT_SHARDS, 0,
-     HUNT_PLANS, NULL},
-    {0},
-};
-
-static const SimHuntRow restarts[] = {
-    {5, "isolate {node}{| with its clients}  for {lasts}; power off {node}  restart after 0s",
-     0, 0, HUNT_POWER, NULL},
-    {2, "partition {split}  for {lasts}; power off {node}  restart after 0s", HUNT_NODES, 0,
-     HUNT_POWER, NULL},
-    {0},
-};
-
-static void
-draw_from(Timeline *self, const SimHuntRow *rows, const char *victims, unsigned at_ms,
-          unsigned lasts_ms)
-{
-    g_ptr_array_set_size(self->rows[HUNT_FAULT], 0);
-    for (const SimHuntRow *row = rows; row->weight != 0; row++) {
-        g_ptr_array_add(self->rows[HUNT_FAULT], (gpointer)(uintptr_t)row);
-    }
-    sim_draw_command(self, HUNT_FAULT, victims, at_ms, lasts_ms, NULL);
-}
-
 void
 sim_draw_stale_disk(Timeline *self)
 {
@@ -69,18 +37,18 @@ sim_draw_stale_disk(Timeline *self)
     victims = sim_templates_expand(
         templates, "{{member}|{member}|{member}|{member} {any-member}|shard {shard}}");
     sim_draw_narrow_operations(self);
-    draw_from(self, lags, victims, lag_ms, restart_ms + 1 - lag_ms);
+    draw_from(self, sim_hunt_disk_lags, victims, lag_ms, restart_ms + 1 - lag_ms);
     if (sim_templates_chance(templates, 50)) {
-        draw_from(self, changes, victims, change_ms, 0);
+        draw_from(self, sim_hunt_unstored_changes, victims, change_ms, 0);
     } else {
         sim_draw_operations(self, "{1|2}", change_ms, pause_ms);
     }
     if (sim_templates_chance(templates, 60)) {
-        draw_from(self, sequels, victims, change_ms + sim_templates_below(templates, pause_ms),
+        draw_from(self, sim_hunt_later_changes, victims, change_ms + sim_templates_below(templates, pause_ms),
                   0);
     }
-    draw_from(self, restarts, victims, restart_ms, cut_ms);
-    draw_from(self, sequels, victims, restart_ms + sim_templates_below(templates, cut_ms), 0);
+    draw_from(self, sim_hunt_cut_restarts, victims, restart_ms, cut_ms);
+    draw_from(self, sim_hunt_later_changes, victims, restart_ms + sim_templates_below(templates, cut_ms), 0);
     sim_draw_operations(self, "{0|0|1|2}", restart_ms + sim_templates_below(templates, cut_ms),
                         cut_ms);
     if (sim_templates_chance(templates, 40)) {
@@ -88,4 +56,56 @@ sim_draw_stale_disk(Timeline *self)
                          restart_ms + cut_ms - sim_draw_span_ms(draw, cut_ms), cut_ms, NULL);
     }
     draw->settle_ms = MAX(self->last_ms, restart_ms + cut_ms) + 2 * draw->timeout_ms;
+}
+
+/* The source is the shard that has last been given the slot, and the target is any other. */
+static void
+choose_next_owner(SimDraw *draw)
+{
+    unsigned count = draw->cluster->shard_count;
+
+    sim_draw_swap_ends(draw);
+    draw->home = (draw->away + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) % count;
+    sim_draw_swap_ends(draw);
+    sim_draw_aim_at(draw, draw->home);
+}
+
+/* In these runs the operators give the slot of an absent shard to one shard after another:
+ *
+ *     ^ the owner changes its replication
+ *       |------------- it is cut off, paused or down -------------|
+ *                 ^ another shard takes the slot
+ *                     ^  ^   ^ the new owner fails, or passes the slot on
+ */
+void
+sim_draw_reassignments(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned cut_ms = 3 * FIRST_MS;
+    unsigned lasts_ms = sim_draw_between_ms(draw, 500, 1500);
+    unsigned at_ms = cut_ms + sim_draw_between_ms(draw, 50, 300);
+
+    sim_draw_aim_at(draw, draw->home);
+    sim_draw_narrow_operations(self);
+    if (sim_templates_chance(templates, 60)) {
+        draw_from(self, sim_hunt_shard_kinds, "shard {shard}",
+                  cut_ms - sim_draw_span_ms(draw, 2 * FIRST_MS), 0);
+    }
+    draw_from(self, sim_hunt_absences, "{shard {shard}|shard {shard}|shard {shard}|{member}}", cut_ms, lasts_ms);
+    draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
+    for (unsigned i = sim_templates_number(templates, "{0|1|2|4|6}"); i > 0; i--) {
+        unsigned kind = sim_templates_below(templates, 10);
+
+        choose_next_owner(draw);
+        at_ms += sim_templates_chance(templates, 50) ? sim_draw_span_ms(draw, 100)
+                                                     : sim_draw_between_ms(draw, 0, 300);
+        if (kind == 0) {
+            sim_draw_operations(self, "1", at_ms, draw->timeout_ms);
+        } else {
+            draw_from(self, kind < 3 ? sim_hunt_absences : kind < 5 ? sim_hunt_seizures : sim_hunt_owner_changes,
+                      "{{primary}|{member}|shard {shard}}", at_ms, sim_draw_between_ms(draw, 10, 600));
+        }
+    }
+    draw->settle_ms = MAX(self->last_ms, cut_ms + lasts_ms) + 2 * draw->timeout_ms;
 }

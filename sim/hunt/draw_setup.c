@@ -36,6 +36,9 @@ add_setting(SimDraw *self, const char *name, const char *value)
 static const char *
 shard_counts(const SimDraw *self, bool is_lww)
 {
+    if (self->size == SIM_HUNT_REASSIGN) {
+        return "{3|3|4|5}"; /* A majority remains without the absent shard. */
+    }
     /* The shards of lww have to do with each other only under raft, where slots move. */
     if (is_lww) {
         return (self->traits & HUNT_RAFT) != 0 ? "{1|2|2|2|2|2|3|3}" : "{1|1|1|1|1|2|2|3}";
@@ -54,8 +57,9 @@ draw_shards(SimDraw *self)
     bool is_small = (self->traits & HUNT_SMALL) != 0;
     unsigned shards = sim_templates_number(templates, shard_counts(self, is_lww));
     unsigned replicas =
-        sim_templates_number(templates, self->size == SIM_HUNT_MISTAKES ? "{1|2|2}"
-                                        : is_small                      ? "{1|1|1|2}"
+        sim_templates_number(templates, self->size == SIM_HUNT_MISTAKES   ? "{1|2|2}"
+                                        : self->size == SIM_HUNT_REASSIGN ? "{0|1}"
+                                        : is_small                        ? "{1|1|1|2}"
                                         : is_lww ? "{0|1|1|1|2|2|2|2|2|3}"
                                                  : "{0|1|1|1|1|1|1|2|2|3}");
     bool is_uneven = sim_templates_chance(templates, is_small ? 50 : 30);

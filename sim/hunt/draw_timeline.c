@@ -207,12 +207,12 @@ add_lines(Timeline *self, const char *commands, unsigned at_ms, const char *trig
 }
 
 void
-sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_ms,
-                 unsigned lasts_ms, const char *trigger)
+sim_draw_among(Timeline *self, const GPtrArray *rows, const char *victims, unsigned at_ms,
+               unsigned lasts_ms, const char *trigger)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
-    const SimHuntRow *row = pick(draw, self->rows[part]);
+    const SimHuntRow *row = pick(draw, rows);
     g_autofree char *victim = sim_templates_expand(templates, victims);
     g_autofree char *lasts = g_strdup_printf("%ums", lasts_ms);
     g_autofree char *command = NULL;
@@ -662,6 +662,8 @@ sim_draw_timeline(SimDraw *draw)
         draw_mistakes(&self);
     } else if (draw->size == SIM_HUNT_STALE_DISK) {
         sim_draw_stale_disk(&self);
+    } else if (draw->size == SIM_HUNT_REASSIGN) {
+        sim_draw_reassignments(&self);
     } else {
         draw_episodes(&self);
     }

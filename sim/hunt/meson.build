@@ -7,7 +7,7 @@ sim_sources += files(
   'draw_app.c',
   'draw_closing.c',
   'draw_setup.c',
-  'draw_stale_disk.c',
+  'draw_outdated.c',
   'draw_targets.c',
   'draw_timeline.c',
   'page_hunt.c',
@@ -15,4 +15,5 @@ sim_sources += files(
   'template.c',
   'vocabulary.c',
   'vocabulary_commands.c',
+  'vocabulary_outdated.c',
 )

@@ -16,8 +16,17 @@ typedef struct Timeline {
     unsigned last_ms; /* No command comes later. */
 } Timeline;
 
-void sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_ms,
-                      unsigned lasts_ms, const char *trigger);
+/* Adds the command of one of these SimHuntRow, unless none fits the run. */
+void sim_draw_among(Timeline *self, const GPtrArray *rows, const char *victims, unsigned at_ms,
+                    unsigned lasts_ms, const char *trigger);
+
+static inline void
+sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_ms,
+                 unsigned lasts_ms, const char *trigger)
+{
+    sim_draw_among(self, self->rows[part], victims, at_ms, lasts_ms, trigger);
+}
+
 /* Each order of magnitude up to `most_ms` is equally likely. */
 unsigned sim_draw_span_ms(SimDraw *draw, unsigned most_ms);
 /* The bounds are in percent of the node timeout. */
@@ -29,7 +38,8 @@ void sim_draw_narrow_operations(Timeline *self);
  * among the moments at which faults strike. */
 void sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms);
 
-/* draw_stale_disk.c */
+/* draw_outdated.c */
+void sim_draw_reassignments(Timeline *self);
 void sim_draw_stale_disk(Timeline *self);
 
 #endif

@@ -126,7 +126,21 @@ typedef struct SimHuntFeature {
     uint64_t needs;
 } SimHuntFeature;
 
+/* Several tables share these parts of rows. */
+#define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
+#define LAST_KIND "restart any with replication={last-kind} active-replica=no"
+#define ADD_SLOT "admin primaries CLUSTER ADDSLOTS {one-slot}"
+
 extern const SimHuntFeature sim_hunt_features[];
+/* These tables belong to no feature, and only draw_outdated.c draws from them. */
+extern const SimHuntRow sim_hunt_disk_lags[];
+extern const SimHuntRow sim_hunt_unstored_changes[];
+extern const SimHuntRow sim_hunt_later_changes[];
+extern const SimHuntRow sim_hunt_cut_restarts[];
+extern const SimHuntRow sim_hunt_shard_kinds[];
+extern const SimHuntRow sim_hunt_absences[];
+extern const SimHuntRow sim_hunt_seizures[];
+extern const SimHuntRow sim_hunt_owner_changes[];
 /* In these tables the weight is a chance in percent, and each row is drawn by itself. */
 extern const SimHuntRow sim_hunt_settings[];
 extern const SimHuntRow sim_hunt_machines[];

@@ -167,8 +167,6 @@ static const SimHuntRow members[] = {
     {0},
 };
 
-#define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
-#define LAST_KIND "restart any with replication={last-kind} active-replica=no"
 #define MEET_AGAIN "meet {leaver} via {members} except {leaver}"
 
 /* A forgotten member keeps running, and is admitted again with its data. */
@@ -231,7 +229,6 @@ static const SimHuntRow plans[] = {
 };
 
 #define CLOSE_ALL "admin primaries {close-slot}"
-#define ADD_SLOT "admin primaries CLUSTER ADDSLOTS {one-slot}"
 
 static const SimHuntRow key_moves[] = {
     {10, "migrate slots {busy-slots} from {source} to {target}", HUNT_THIN_SHARD, 0,

@@ -1,0 +1,85 @@
+/* draw_outdated.c draws its commands from these tables. */
+#include "vocabulary.h"
+
+#include <stddef.h>
+
+#define SEIZES (HUNT_KEY_MOVES | HUNT_FORCED)
+#define CLOSE_SLOT "admin primaries {set-slot} STABLE"
+#define SHIFTS (HUNT_REMOVED | HUNT_CHANGES_SHARD)
+
+const SimHuntRow sim_hunt_disk_lags[] = {
+    {5, "disk slow {node} sync {100|300|900}ms  for {lasts}", 0, 0, HUNT_SLOW_DISK, NULL},
+    {2, "disk full {node}  for {lasts}", 0, 0, HUNT_SLOW_DISK, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_unstored_changes[] = {
+    {3, "admin {node} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
+    {1, "admin {any-member} CLUSTER REPLICATE {member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
+    {3, "admin {primary} CLUSTER DELSLOTS {one-slot}", HUNT_SHARDS, HUNT_RESETS, SEIZES,
+     ADD_SLOT},
+    {1, "failover {replica}", HUNT_REPLICAS, 0, 0, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_later_changes[] = {
+    {1, "admin {any-member} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
+    {3, "admin {any-primary} CLUSTER ADDSLOTS {one-slot}", SEIZES, HUNT_RESETS, 0, NULL},
+    {1, "rebalance slots {busy-slots} to {target} strategy immediate", HUNT_SHARDS, 0,
+     HUNT_PLANS, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_cut_restarts[] = {
+    {5, "isolate {node}{| with its clients}  for {lasts}; power off {node}  restart after 0s",
+     0, 0, HUNT_POWER, NULL},
+    {2, "partition {split}  for {lasts}; power off {node}  restart after 0s", HUNT_NODES, 0,
+     HUNT_POWER, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_shard_kinds[] = {
+    {3, "admin {node} CONFIG SET active-replica yes", HUNT_TUNABLE | HUNT_PRIMARY, HUNT_CACHE,
+     BOTH_KINDS, LAST_KIND},
+    {1, "restart {node} with replication={lww|async} active-replica=no", HUNT_TUNABLE, 0,
+     BOTH_KINDS, LAST_KIND},
+    {0},
+};
+
+const SimHuntRow sim_hunt_absences[] = {
+    {6, "isolate {node}{| with its clients}  for {lasts}", 0, 0, 0, NULL},
+    {1, "cut {inbound|outbound} of {node}  for {lasts}", 0, 0, 0, NULL},
+    {1, "pause {node}  for {lasts}", 0, 0, 0, NULL},
+    {1, "kill {node}  restart after {lasts}", 0, 0, 0, NULL},
+    {1, "isolate {node}  for {lasts}; power off {node}  restart after {election}", 0, 0,
+     HUNT_POWER, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_seizures[] = {
+    {3, "admin {target} {set-slot} NODE {target}", HUNT_SHARDS, HUNT_RESETS, SEIZES,
+     CLOSE_SLOT},
+    {1, "admin primaries {set-slot} NODE {target}", HUNT_SHARDS, HUNT_RESETS, SEIZES,
+     CLOSE_SLOT},
+    {2,
+     "admin {{target}|{target}|{source}|primaries} CLUSTER DELSLOTS {one-slot}; admin {target} "
+     "CLUSTER ADDSLOTS {one-slot}",
+     HUNT_SHARDS, HUNT_RESETS, SEIZES, ADD_SLOT},
+    {0},
+};
+
+const SimHuntRow sim_hunt_owner_changes[] = {
+    {2, "kill {{node}|{node}|{nodes}}  restart after 0s", 0, 0, 0, NULL},
+    {2, "power off {{node}|{node}|{nodes}}  restart after 0s", 0, 0, HUNT_POWER, NULL},
+    {1, "disk full {node}  for {lasts}", 0, 0, HUNT_SLOW_DISK, NULL},
+    {4, "latency {node} -> any 30ms  for {lasts}", HUNT_CACHE, 0, 0, NULL},
+    {2, "failover {replica}", HUNT_REPLICAS, 0, 0, NULL},
+    {2, "admin {any-member} CLUSTER REPLICATE {member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
+    {1, "admin shard {shard} CONFIG SET active-replica {yes|yes|no}", HUNT_TUNABLE, HUNT_CACHE,
+     BOTH_KINDS, LAST_KIND},
+    {2, "admin {source} CLUSTER MIGRATESLOTS SLOTSRANGE {one-slot} {one-slot} NODE {target}",
+     HUNT_SHARDS, 0, HUNT_PLANS, NULL},
+    {1, "admin {source} {set-slot} NODE {target}", SEIZES, HUNT_RESETS, 0, CLOSE_SLOT},
+    {2, "admin {target} CLUSTER ADDSLOTS {one-slot}", SEIZES, HUNT_RESETS, 0, NULL},
+    {0},
+};
