@@ -180,6 +180,9 @@ orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEf
         peer->probe.awaiting = now_ns;
         orr_members_watch(detector->context->members, peer);
     }
+    if (message.reads_fields && detector->context->merges) {
+        peer->probe.lww.sent = now_ns;
+    }
     send_pulse(detector, &peer->address, &message, &extras, out);
     orr_quorum_probe(detector, now_ns, peer, out);
     orr_slowness_probe(detector, now_ns, peer, out);

@@ -291,6 +291,7 @@ reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out)
     make_machines(node, &next);
     context->rebooted = !hard; /* a new node has promised nothing to anybody */
     orr_persist_clear(node->persist, orr_node_drop_data(node, out));
+    node->saved.has_lww_member = false;
     orr_persist_vote(node->persist, &next.vote);
     orr_persist_settings(node->persist, node->saved.settings);
     orr_persist_host_ahead(node->persist, node->context.host_ahead_ms);

@@ -192,11 +192,13 @@ orr_node_voters_answered(const OrrNode *node, OrrTime since_ns)
     return orr_members_agree(node->context.members, orr_voter_has_answered, &since_ns);
 }
 
-/* Slots may change hands without their keys, as in a cache. */
+/* Slots may change hands without their keys, as in a cache. A shard is none until it has left
+ * lww. */
 static inline bool
 orr_node_may_lose_data(const OrrNode *node)
 {
-    return orr_replication_kind(&node->config.settings)->may_lose_data;
+    return orr_replication_kind(&node->config.settings)->may_lose_data &&
+           !node->era.kind->merges;
 }
 
 /* True if the node's map gives this slot to its own shard. */

@@ -143,6 +143,13 @@ typedef struct OrrProbe {
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */
     /* At this time it last reported the members that this node knew. 0: it never has. */
     OrrTime same_members_at;
+    /* These are the sending times of the last probes with ORR_PULSE_MERGES that went to the
+     * member, that it answered, and that it answered with this node's map of slots. */
+    struct {
+        OrrTime sent;
+        OrrTime answered;
+        OrrTime confirmed;
+    } lww;
     OrrTime tombstone_at; /* A node last called it forgotten at this time; or 0. */
     /* It has told this node's departure of that time that it stays, or that it leaves. */
     OrrTime stays_for;

@@ -121,6 +121,28 @@ log_differences(OrrNode *node, const OrrMember *peer, bool has_other_voters, boo
     }
 }
 
+/* lww/announce.c waits for these answers. A member of 0.1.0 cannot be told, so any answer
+ * counts. */
+static void
+note_lww(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
+{
+    const OrrPulse *pulse = &message->pulse;
+
+    if ((pulse->more_flags & ORR_PULSE_MERGES) != 0 &&
+        peer->shard != orr_node_self(node)->shard && orr_member_counts(peer)) {
+        orr_node_save_lww_member(node, true, out);
+    }
+    if (node->era.announces_lww && message->type == ORR_MESSAGE_PONG &&
+        pulse->probe <= (uint64_t)peer->probe.sent &&
+        (pulse->probe == (uint64_t)peer->probe.lww.sent ||
+         !orr_member_can(peer, ORR_CAN_READ_FIELDS))) {
+        peer->probe.lww.answered = (OrrTime)pulse->probe;
+        if (pulse->slots_digest == orr_slotmap_digest(node->context.slotmap)) {
+            peer->probe.lww.confirmed = peer->probe.lww.answered;
+        }
+    }
+}
+
 void
 orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                           OrrEffects *out)
@@ -129,12 +151,14 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
     OrrProbe *probe = &peer->probe;
     bool tells = (peer->capabilities & (ORR_CAN_HASH_BY_KEY | ORR_CAN_HASH_BY_FIELD)) != 0;
     bool all_vote = (pulse->more_flags & ORR_PULSE_ALL_VOTE) != 0;
-    bool keeps_data = tells && (pulse->more_flags & ORR_PULSE_IS_CACHE) == 0;
+    bool keeps_data = tells && (pulse->more_flags & (ORR_PULSE_IS_CACHE | ORR_PULSE_MERGES)) !=
+                                   ORR_PULSE_IS_CACHE;
     bool differs = all_vote != (own_voters(node) == ALL_VOTE);
     bool has_other_voters = !node->context.members->voters_named &&
                             (tells ? differs || pulse->voters_state == ORR_VOTERS_ON_TRIAL
                                    : probe->has_other_voters);
 
+    note_lww(node, peer, message, out);
     if (tells && pulse->voters_state == ORR_VOTERS_UNKNOWN) {
         return; /* The pulse lacks its optional fields. */
     }
@@ -155,7 +179,8 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
 bool
 orr_node_has_unlike_member(const OrrNode *node)
 {
-    return has_unlike_member(node, true);
+    /* Without the extensions of the bus, a node learns no settings of others. */
+    return !node->config.settings.bus_extensions || has_unlike_member(node, true);
 }
 
 bool

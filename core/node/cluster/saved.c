@@ -45,28 +45,28 @@ set_unsaved(OrrNode *node, bool lacks_assignment)
 {
     node->saved.lacks_assignment = lacks_assignment;
     node->context.has_unsaved_slots =
-        lacks_assignment || node->saved.losses.saved != node->saved.losses.count;
+        lacks_assignment || node->saved.needed.saved != node->saved.needed.count;
 }
 
 void
 orr_node_note_lost_slots(OrrNode *node)
 {
     if (node->era.kind->merges) {
-        node->saved.losses.count++;
+        node->saved.needed.count++;
         set_unsaved(node, node->saved.lacks_assignment);
     }
 }
 
 static void
-on_losses_stored(void *owner, OrrStatus status, uint64_t count, OrrNow now, OrrEffects *out)
+on_needed_stored(void *owner, OrrStatus status, uint64_t count, OrrNow now, OrrEffects *out)
 {
     OrrNode *node = owner;
 
     (void)now;
     (void)out;
-    node->saved.losses.failed = status != ORR_OK;
+    node->saved.needed.failed = status != ORR_OK;
     if (status == ORR_OK) {
-        node->saved.losses.saved = count;
+        node->saved.needed.saved = count;
         set_unsaved(node, node->saved.lacks_assignment);
     }
 }
@@ -75,12 +75,29 @@ void
 orr_node_save_own_slots(OrrNode *node, OrrEffects *out)
 {
     orr_persist_slots(node->persist, node->context.slotmap, &orr_node_self(node)->shard->id);
-    node->saved.losses.failed = false;
-    if (node->saved.losses.saved == node->saved.losses.count) {
+    node->saved.needed.failed = false;
+    if (node->saved.needed.saved == node->saved.needed.count) {
         orr_persist_write(node->persist, node->now, out);
     } else {
-        (void)orr_persist_commit(node->persist, node->now, on_losses_stored, node,
-                                 node->saved.losses.count, out);
+        (void)orr_persist_commit(node->persist, node->now, on_needed_stored, node,
+                                 node->saved.needed.count, out);
+    }
+}
+
+void
+orr_node_save_lww_member(OrrNode *node, bool has_one, OrrEffects *out)
+{
+    if (has_one == node->saved.has_lww_member) {
+        return;
+    }
+    node->saved.has_lww_member = has_one;
+    orr_persist_has_lww_member(node->persist, has_one);
+    if (has_one && !node->context.members->voters_named) {
+        node->saved.needed.count++;
+        set_unsaved(node, node->saved.lacks_assignment);
+        orr_node_save_own_slots(node, out);
+    } else {
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
 
@@ -88,7 +105,7 @@ orr_node_save_own_slots(OrrNode *node, OrrEffects *out)
 void
 orr_node_saved_refresh(OrrNode *node)
 {
-    if (node->saved.losses.failed) {
+    if (node->saved.needed.failed) {
         orr_node_save_own_slots(node, node->out);
     }
     if (node->saved.epoch.failed) {

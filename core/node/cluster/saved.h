@@ -12,10 +12,12 @@ typedef struct OrrSaved {
         OrrTime again_at; /* not before */
     } epoch;
     struct {
-        uint64_t count; /* The shard has lost slots so often under lww. */
+        uint64_t
+            count; /* So many changes had to be stored before the node confirmed its map. */
         uint64_t saved; /* The disk has so many of these changes. */
         bool failed;
-    } losses;
+    } needed;
+    bool has_lww_member;     /* The state file has this value; see merging_members.c. */
     bool lacks_assignment;   /* The disk lacks the map of orr_node_save_assignment(). */
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */
@@ -42,6 +44,10 @@ void orr_node_save_assignment(OrrNode *node, const OrrId *shard);
  * takes. */
 void orr_node_note_lost_slots(OrrNode *node);
 void orr_node_save_own_slots(OrrNode *node, OrrEffects *out);
+/* Stores whether a member of another shard may run lww. Such a member begins lww when a
+ * majority of the voters confirms its map, so the node confirms none until it has synced a
+ * `true`. */
+void orr_node_save_lww_member(OrrNode *node, bool has_one, OrrEffects *out);
 /* The node stores a new member of the cluster, or of its own shard, soon. */
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */

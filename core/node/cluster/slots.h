@@ -31,7 +31,8 @@ typedef struct OrrStrays {
     /* As a replica, the node has heard that these slots have left. Its primary may have moved
      * and deleted their keys. */
     OrrSlotSet missed;
-    OrrTime missed_at; /* of the last such news */
+    OrrTime missed_at;   /* of the last such news */
+    OrrSlotSet assigned; /* These slots came without the keys of their previous owner. */
     /* An earlier release has written the data, and this node has not served since. A move that
      * was called off may have left the only copies of keys here. */
     bool may_be_old;

@@ -62,7 +62,6 @@ typedef struct OrrVoteState {
 
     OrrTime
         merging_members_at; /* merging_members.c looks at the members again after this time. */
-    bool has_lww_member;    /* The state file has this value. */
     OrrBonds bonds;
     OrrChange change;
     uint64_t

@@ -24,7 +24,7 @@ orr_merging_members_restore(OrrNode *node, bool has_lww_member)
 {
     const OrrMembers *members = node->context.members;
 
-    orr_vote_state(node)->has_lww_member = has_lww_member;
+    node->saved.has_lww_member = has_lww_member;
     for (size_t i = 0; has_lww_member && i < members->count; i++) {
         OrrMember *member = members->list[i];
 
@@ -53,9 +53,5 @@ orr_merging_members_settle(OrrNode *node, OrrEffects *out)
             node->context.misses_lww |= member->state == ORR_MEMBER_FAILED;
         }
     }
-    if (has_lww_member != state->has_lww_member) {
-        state->has_lww_member = has_lww_member;
-        orr_persist_has_lww_member(node->persist, has_lww_member);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
-    }
+    orr_node_save_lww_member(node, has_lww_member, out);
 }

@@ -523,7 +523,8 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             begin_era(node, out);
         }
     } else if (self->begins_alone) {
-        if (may_convert(node) && may_begin_era(node, out)) {
+        if (may_convert(node) && orr_era_announce(node, has_announced, out) &&
+            may_begin_era(node, out)) {
             /* With epoch 0, a mate that still runs async keeps its data. */
             self->filling = true;
             enter(node, &(OrrEra){.number = self->era.number + 1}, out);
@@ -535,7 +536,7 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
     } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
         self->obstacle = find_obstacle(node, moves_keys);
         if (self->obstacle == NULL && !is_lww && !orr_era_announce(node, has_announced, out)) {
-            self->obstacle = "other shards have yet to hear of the change";
+            return;
         }
         if (self->obstacle == NULL && may_begin_era(node, out) && !is_lww) {
             self->obstacle = propose(node, proposal);

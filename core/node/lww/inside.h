@@ -4,6 +4,7 @@
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
  *   status.c    the message in which members tell each other their era
+ *   announce.c  the other shards hear of a change to lww
  *   readmission.c  a forgotten member is admitted again
  *   prepare.c   converting the data in small steps, before that change
  *   storage.c   the data in either form, in memory and on disk
@@ -98,12 +99,9 @@ typedef struct OrrLwwInside {
     /* For the change to async: the primary's operations when it first had all writes of its
      * quiet mates. Empty: they are not quiet yet. */
     GByteArray *last_merged;
-    OrrTime unready_at; /* A mate has last restarted or held up the change to async then. */
-    struct {
-        OrrTime round_at; /* The present round of probes began then. */
-        unsigned rounds_left;
-    } announcement;
-    GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
+    OrrTime unready_at;   /* A mate has last restarted or held up the change to async then. */
+    OrrTime announced_at; /* The probes have announced the change to lww since then. */
+    GByteArray *needed;   /* filling: a token of a mate that has the data; empty: none yet */
     struct {
         uint64_t end; /* The last command that wrote several keys includes this position. */
         uint64_t key; /* This is the hash of the key that was written last. */
@@ -205,10 +203,13 @@ bool orr_era_follow_membership(OrrNode *node, OrrEffects *out);
 /* This is OrrEraKind.stop_writes. */
 bool orr_era_stop_writes(OrrNode *node, OrrTime until);
 
-/* status.c */
-/* Tells the other shards that this primary begins lww. Returns true once they know. The
- * announcement starts anew unless it `continues` that of the last step. */
+/* announce.c */
+/* Tells the other shards that this primary begins lww. Returns true once they know, and sets
+ * `obstacle` until then. The announcement starts anew unless it `continues` that of the last
+ * step. */
 bool orr_era_announce(OrrNode *node, bool continues, OrrEffects *out);
+
+/* status.c */
 /* Sends the status to the mates that lack it; to all if the flags have changed. */
 void orr_era_tell_status(OrrNode *node, uint8_t flags);
 void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message);

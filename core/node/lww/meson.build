@@ -9,6 +9,7 @@ core_sources += files(
   'lww_node.c',
   'moves.c',
   'prepare.c',
+  'announce.c',
   'readmission.c',
   'status.c',
   'storage.c',

@@ -1,67 +1,15 @@
 /* status.c - the message in which a member tells its mates its era, its wish and its last
- * FLUSHALL. era.c decides what follows from it. Other shards learn of lww by probes.
+ * FLUSHALL. era.c decides what follows from it.
  *
  *     body: number to echo u64 | echo u64 | flush_done u64 | size u32 | flushed | token
  */
 #include "base/xxh3.h"
 #include "lww/host.h"
-#include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #define STATUS_HEAD_SIZE 28u
-#define ANNOUNCING_ROUNDS 2u /* A probe that follows an unanswered one lacks the flag. */
-
-/* Returns true if the primaries and voters in reach have answered. */
-static bool
-probe_other_shards(OrrNode *node, OrrTime since_ns, OrrEffects *out)
-{
-    const OrrMembers *members = node->context.members;
-    bool have_answered = true;
-    bool has_other_shard = false;
-
-    for (size_t i = 0; i < members->count; i++) {
-        has_other_shard |= members->list[i]->shard != members->self->shard &&
-                           orr_member_counts(members->list[i]);
-    }
-    for (size_t i = 0; i < members->count && has_other_shard; i++) {
-        OrrMember *member = members->list[i];
-
-        if (member != members->self && member->probe.answered < since_ns &&
-            (orr_member_is_primary(member) || orr_members_is_voter(members, member)) &&
-            orr_member_is_in_reach(member)) {
-            have_answered = false;
-            if (member->probe.sent < since_ns) {
-                orr_detector_probe(node->detector, node->now.mono_ns, member, out);
-            }
-        }
-    }
-    return !has_other_shard || (have_answered && orr_node_voters_answered(node, since_ns));
-}
-
-/* A shard that takes slots from this one must not rely on the end of a lease (added.c). Under
- * raft the log tells it. */
-bool
-orr_era_announce(OrrNode *node, bool continues, OrrEffects *out)
-{
-    OrrLwwInside *self = node->lww.inside;
-
-    if (node->context.members->voters_named) {
-        return true;
-    }
-    node->context.merges = node->era.announces_lww = true;
-    if (!continues) {
-        self->announcement.round_at = node->now.mono_ns;
-        self->announcement.rounds_left = ANNOUNCING_ROUNDS;
-    }
-    while (self->announcement.rounds_left > 0 &&
-           probe_other_shards(node, self->announcement.round_at, out)) {
-        self->announcement.round_at = node->now.mono_ns;
-        self->announcement.rounds_left--;
-    }
-    return self->announcement.rounds_left == 0;
-}
 
 void
 orr_era_tell_again(OrrNode *node)
