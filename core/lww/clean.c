@@ -192,6 +192,7 @@ is_expiry_of_empty(const OrrLww *self, const Item *item)
 
 typedef struct Emptied {
     const Peer *writer; /* of the new field */
+    int64_t written_ms; /* Its clock had reached this time. */
     bool is_known;      /* all members had the expiry and the deletes before that write */
 } Emptied;
 
@@ -203,19 +204,20 @@ check_emptied(OrrLww *self, const Item *item, void *context)
     const OrrVersioned *value = &item->value;
 
     emptied->is_known &=
-        !lww_has_value(value) && (orr_lww_is_within(self->floor, value) ||
-                                  orr_lww_is_within(emptied->writer->floor, value) ||
-                                  (orr_lww_is_within(self->stable, value) &&
-                                   orr_lww_is_within(emptied->writer->confirmed, value)));
+        (!lww_has_value(value) || lww_is_expired(value, emptied->written_ms)) &&
+        (orr_lww_is_within(self->floor, value) ||
+         orr_lww_is_within(emptied->writer->floor, value) ||
+         (orr_lww_is_within(self->stable, value) &&
+          orr_lww_is_within(emptied->writer->confirmed, value)));
 }
 
 /* A writer that still has the expiry of an empty hash ends it before the first new field. So
  * this writer has dropped it, and the sweep here is only later. If the fields are merely
  * evicted here, the expiry comes back with them, as it does after the sweep. */
 void
-orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer)
+orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer, Mark written)
 {
-    Emptied emptied = {writer, true};
+    Emptied emptied = {writer, orr_mark_ms(written) - self->clock.ahead_max_ms, true};
     Item head;
 
     if (!has_cache(self) || writer->is_old ||
@@ -225,7 +227,7 @@ orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer)
     head = orr_lww_read_head(self, field);
     check_emptied(self, &head, &emptied);
     if (!emptied.is_known || !is_expiry_of_empty(self, &head) ||
-        orr_lww_has_live_field(self, field, -1)) {
+        orr_lww_has_live_field(self, field, emptied.written_ms)) {
         return;
     }
     orr_lww_walk_fields(self, field, check_emptied, &emptied);

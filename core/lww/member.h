@@ -620,8 +620,9 @@ bool orr_lww_has_hash(const uint64_t *hashes, size_t count, uint64_t hash);
 /* An ItemFunc that forgets an item on this member. */
 void orr_lww_drop(OrrLww *self, const Item *item, void *context);
 /* Call it before a field from the stream of `writer` is merged. It drops the expiry of an empty
- * hash if the writer has done so. */
-void orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer);
+ * hash if the writer has done so. A hash whose fields had expired by `written` is empty. */
+void orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer,
+                         Mark written);
 /* Drops deletes that every member has, and counts the others. */
 void orr_lww_sweep(OrrLww *self);
 

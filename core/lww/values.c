@@ -625,7 +625,7 @@ orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source, OrrLw
         return ORR_REFUSED;
     }
     if (source->is_stream && name->is_field && lww_has_value(&news)) {
-        orr_lww_follow_drop(self, name, source->peer);
+        orr_lww_follow_drop(self, name, source->peer, lww_last_write(&news));
     }
     return merge_item(self, name, &news, source);
 }
