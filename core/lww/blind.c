@@ -370,6 +370,6 @@ orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name, bool has_new_sum)
     if (lww_has_value(&item.value) && lww_last_write(&item.value) <= until) {
         orr_lww_remove(self, &item, NULL);
     } else {
-        orr_lww_end_field(self, &item, until);
+        orr_lww_delete_until(self, name, until);
     }
 }

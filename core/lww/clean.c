@@ -180,7 +180,8 @@ has_cache(const OrrLww *self)
 
 /* True for the expiry of a hash whose last field was deleted. It goes by an operation: a member
  * that has dropped it begins the next hash without ending it, and on the others it would take
- * the new fields. In a cache the fields may only be evicted, so it stays while there is room.
+ * the new fields. In a cache the fields may only be evicted, so it stays while there is room,
+ * and a member that has evicted keys then only drops it.
  */
 static bool
 is_expiry_of_empty(const OrrLww *self, const Item *item)
@@ -264,7 +265,8 @@ sweep_item(OrrLww *self, const Item *item, void *context)
         }
     } else if (is_expiry_of_empty(self, item) && has_cache(self)) {
         if (orr_lww_is_pressed(self) && may_go(self, value)) {
-            orr_lww_drop(self, item, context);
+            (self->cache.evicted || orr_lww_has_old_peer(self) ? orr_lww_drop : orr_lww_remove)(
+                self, item, context);
         }
     } else if (may_go(self, value) && !guards_new_hash(self, item)) {
         orr_lww_note_dropped(self, item);

@@ -81,12 +81,15 @@ is_own(const OrrLww *self, const OrrStamp *stamp)
 typedef struct Ends {
     Mark own; /* for the writes and increments of this member */
     Mark others;
+    bool is_delete; /* The marks are those of a delete, so notes about a deadline do not count.
+                     */
 } Ends;
 
 static bool
 stays(const OrrLww *self, const OrrVersioned *value, const OrrStamp *stamp, Ends ends)
 {
-    return is_after(self, value, stamp, is_own(self, stamp) ? ends.own : ends.others);
+    return is_after(self, ends.is_delete ? &(OrrVersioned){0} : value, stamp,
+                    is_own(self, stamp) ? ends.own : ends.others);
 }
 
 /* Takes the writes up to their end out of a value. Returns false if it has none. */
@@ -121,7 +124,7 @@ orr_lww_after(OrrLww *self, const OrrVersioned *value, Mark end)
 {
     OrrVersioned rest = *value;
 
-    (void)cut(self, &rest, (Ends){end, end});
+    (void)cut(self, &rest, (Ends){end, end, false});
     return rest;
 }
 
@@ -182,20 +185,34 @@ end_field(OrrLww *self, const Item *field, void *context)
     }
 }
 
-void
-orr_lww_end_field(OrrLww *self, const Item *field, Mark end)
-{
-    end_field(self, field, &(Ends){end, end});
-}
-
-void
-orr_lww_end_fields(OrrLww *self, const OrrLwwName *name, Mark own, Mark others)
+static void
+end_fields(OrrLww *self, const OrrLwwName *name, Ends ends)
 {
     if (!name->is_field && orr_lww_has_fields(self, name)) {
         g_autoptr(GByteArray) names = g_byte_array_new();
 
         orr_lww_walk_fields(self, name, orr_lww_list_valued, names);
-        orr_lww_each(self, names, end_field, &(Ends){own, others});
+        orr_lww_each(self, names, end_field, &ends);
+    }
+}
+
+void
+orr_lww_end_fields(OrrLww *self, const OrrLwwName *name, Mark own, Mark others)
+{
+    end_fields(self, name, (Ends){own, others, false});
+}
+
+void
+orr_lww_delete_until(OrrLww *self, const OrrLwwName *name, Mark until)
+{
+    Ends ends = {until, until, true};
+
+    if (name->is_field) {
+        Item field = orr_lww_read(self, name);
+
+        end_field(self, &field, &ends);
+    } else {
+        end_fields(self, name, ends);
     }
 }
 

@@ -509,7 +509,8 @@ bool orr_lww_has_next_life(OrrLww *self, const OrrVersioned *value, int64_t wall
 bool orr_lww_is_live(OrrLww *self, const OrrVersioned *value, int64_t wall_ms);
 /* Removes the writes to the fields of a key up to a mark: `own` for this member's fields. */
 void orr_lww_end_fields(OrrLww *self, const OrrLwwName *name, Mark own, Mark others);
-void orr_lww_end_field(OrrLww *self, const Item *field, Mark end);
+/* Removes the writes up to a blind delete from a field, or from all fields of a key. */
+void orr_lww_delete_until(OrrLww *self, const OrrLwwName *name, Mark until);
 /* Reads an item. If it has expired, operations first remove that life, with its fields. */
 Item orr_lww_read_current(OrrLww *self, const OrrLwwName *name);
 /* The item has expired. Removes that life if a merge with `news` would bring it back. */

@@ -416,7 +416,7 @@ clear_fields(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 
     orr_lww_end_evicted_sums(self, name, &sequel->blind);
     if (!orr_lww_purge(self, name, NULL, until)) {
-        orr_lww_end_fields(self, name, until, until);
+        orr_lww_delete_until(self, name, until);
     }
 }
 

@@ -318,21 +318,6 @@ cut_at_transit(const OrrNode *node, OrrSlotRange *range, const OrrId *shard)
     return in_transit;
 }
 
-/* A slot that was given up may return to an owner that has missed the time in between, and that
- * still has the keys which clients have deleted here. */
-static void
-list_deletes_of_assigned(OrrNode *node, OrrSlotRange range, OrrEffects *out)
-{
-    if (!orr_slot_set_overlaps(&node->strays.assigned, range) || !node->era.kind->streams ||
-        !lists_all_strays(node)) {
-        return;
-    }
-    orr_replication_lose_deletes(node->replication, UINT64_MAX, is_in_range, &range, out);
-    for (uint32_t slot = range.first; slot <= range.last; slot++) {
-        orr_slot_set_put(&node->strays.assigned, slot, false);
-    }
-}
-
 /* The parts of `range` that this shard owns and that a claim would take away. */
 static void
 lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
@@ -372,12 +357,10 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
             /* A node without files claims its configured slots as its former self did. */
             node->coordinator->on_slots_taken(node, &part.range);
         } else if (orr_id_is_none(&part.shard) && !orr_id_is_none(&claim->shard) &&
-                   part.version != 0 && part.version < claim->version) {
-            list_deletes_of_assigned(node, part.range, out);
-            if (orr_keyspace_next_slot(node->keyspace, part.range.first) <= part.range.last) {
-                note_strays(node, &part.range,
-                            wanted); /* The keys have stayed after DELSLOTS. */
-            }
+                   part.version != 0 && part.version < claim->version &&
+                   orr_keyspace_next_slot(node->keyspace, part.range.first) <=
+                       part.range.last) {
+            note_strays(node, &part.range, wanted); /* The keys have stayed after DELSLOTS. */
         }
     }
     if (trace.count > 0 && !wanted) { /* what it gives away is no news */
@@ -463,7 +446,6 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
         empty_gained_slots(node, claim, out);
     } else if (is_own && assigns_anew(node, claim, !orr_node_may_lose_data(node))) {
         orr_node_note_assignment(node);
-        orr_slot_set_add_range(&node->strays.assigned, claim->range);
     }
     sync_drops(node, written, out);
 }
