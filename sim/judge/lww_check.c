@@ -574,7 +574,9 @@ sim_lww_on_trace(SimHost *host, const OrrTrace *trace)
 static void
 note_absent_peers(SimWorld *world, SimHost *host)
 {
-    const OrrLww *machine = lww_machine(host);
+    /* A paused member counts the silence of its peers, too. */
+    const OrrLww *machine =
+        host->node != NULL && sim_host_lives(host) ? orr_node_lww(host->node) : NULL;
     OrrLwwPeerView peer;
 
     for (size_t i = 0; machine != NULL && orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {

@@ -454,12 +454,18 @@ slot_of_note(const char *note, const char *prefix)
 /* An operator has closed a slot whose target is dead, or has given away a slot whose owner is
  * dead. The keys of the dead shard are missing. */
 static void
-note_abandoned_slot(SimModel *model, const char *note)
+note_abandoned_slot(const ModelHost *host, const char *note)
 {
+    SimModel *model = host->model;
     uint64_t slot = slot_of_note(note, ORR_NOTE_TAKES_SLOT);
 
     if (slot >= ORR_SLOT_COUNT || !model->was_assigned[slot]) {
         slot = slot_of_note(note, ORR_NOTE_CLOSES_SLOT);
+    } else { /* An owner that runs lww writes new keys until it hears of the new version. */
+        OrrSlotView view = orr_slotmap_get(sim_host_slotmap(host->host), (uint16_t)slot);
+        bool is_decided = orr_id_equal(&view.shard, &host->host->view.shard);
+
+        model->free_at[slot] = MAX(model->free_at[slot], view.version + !is_decided);
     }
     if (slot >= ORR_SLOT_COUNT) {
         return;
@@ -492,7 +498,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         self->gap_ns = trace->value != 0 ? host->world->now_ns : self->gap_ns;
         break;
     case ORR_TRACE_NOTE:
-        note_abandoned_slot(self->model, trace->text);
+        note_abandoned_slot(self, trace->text);
         break;
     default:
         break;
