@@ -2,29 +2,26 @@
 #
 # Source: orrery hunt --reassign.
 #
-# Shows: keys that were deleted in between return, and no ledger lists them.
+# Shows: a key that was deleted in between returns.
 #
-# Must hold: every lost write is in the ledger.
+# Must hold: the slot is given up only when the first owner knows of its loss.
 
 scenario: slot returns to its absent owner
 version: 1
 source: orrery hunt --reassign
-shows: keys that were deleted in between return, and no ledger lists them
-holds: every lost write is in the ledger
-seed: 662
-run: 40s
+shows: a key that was deleted in between returns
+holds: the slot is given up only when the first owner knows of its loss
+seed: 1..50
+run: 13s
 cluster:
   nodes: n1..n3
-  shards: 3 x 1 primary
-  settings: {node-timeout: 500ms, appendfsync: always, replication: async, replica-validity: 1s}
-workload:
-  - kv: clients 2 rate 15/s keys uniform 4 only slots 2..5 mix set 3 get 2 del 1 until 7s
+  settings: {node-timeout: 1s, appendfsync: always}
 timeline:
-  - 3s:  isolate shard a
-  - 4s:  admin n2 CLUSTER SETSLOT 4 NODE n2
-  - 5s:  admin n2 CLUSTER DELSLOTS 4
-  - 10s: admin n1 CLUSTER ADDSLOTS 4
-settle:
-  at: 5s
-finally:
-  - every lost write is in the ledger
+  - 1s: expect n1 answers SET b old
+  - 2s: isolate n1 for 6s
+  - 4s: admin n2 CLUSTER SETSLOT 3300 NODE n2
+  - 6.5s: expect n2 answers DEL b -> 0
+  - 7s: expect n2 answers CLUSTER DELSLOTS 3300 -> TRYAGAIN
+  - 10s: expect n2 answers CLUSTER DELSLOTS 3300 -> OK
+  - 11s: expect n1 answers CLUSTER ADDSLOTS 3300 -> OK
+  - 12s: expect n1 answers EXISTS b -> 0

@@ -446,6 +446,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
         empty_gained_slots(node, claim, out);
     } else if (is_own && assigns_anew(node, claim, !orr_node_may_lose_data(node))) {
         orr_node_note_assignment(node);
+        orr_slot_set_add_range(&node->strays.assigned, claim->range);
     }
     sync_drops(node, written, out);
 }
