@@ -143,15 +143,17 @@ follow_host_and_peer(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
     return time_tied(clock, now, peer) >= 2 * TIE_NS ? peer->clock_ahead_ms : 0;
 }
 
-/* The step of a clock when half of the nodes have another time. The hosts decide between the
- * halves. `ahead` is sorted; `hosts` has the wall clocks, on the same scale. */
+/* The step of a clock when half of the nodes have another time. The half that is nearer to the
+ * hosts wins. `ahead` is sorted; `hosts` has the wall clocks, on the same scale. */
 static int64_t
 break_even_split(const int64_t *ahead, int64_t *hosts, size_t count)
 {
     int64_t low = ahead[count / 2 - 1];
     int64_t other = is_step(low) ? low : ahead[count / 2];
+    int64_t host = median_of(hosts, count);
 
-    return is_step(median_of(hosts, count) - other) ? 0 : other;
+    return !is_step(host - other) || ABS(host - other) + ORR_CLOCK_STEP_MS < ABS(host) ? other
+                                                                                       : 0;
 }
 
 /* The clocks of this node and of some peers, by how much they are ahead of its cluster clock. A
