@@ -192,8 +192,8 @@ orr_node_voters_answered(const OrrNode *node, OrrTime since_ns)
     return orr_members_agree(node->context.members, orr_voter_has_answered, &since_ns);
 }
 
-/* Slots may change hands without their keys, as in a cache. A shard is none until it has left
- * lww. */
+/* Slots may change hands without their keys, as in a cache. A shard that still runs lww is
+ * no cache, whatever the setting says. */
 static inline bool
 orr_node_may_lose_data(const OrrNode *node)
 {

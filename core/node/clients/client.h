@@ -117,8 +117,8 @@ typedef struct OrrClient {
     OrrClientWait waiting;
     OrrTime wait_until;
     OrrTime park_until; /* WAITS_FOR_KEY: no longer than this, however often; or 0 */
-    OrrTime
-        disk_wait_until; /* Its REPLICATE waits only for the disk in the wait with this end. */
+    /* Its REPLICATE waits only for the disk in the wait with this end. */
+    OrrTime disk_wait_until;
     /* The subject of its FORGET has given this answer in the wait with this end. */
     OrrTime quiesced_in;
     OrrQuiescence quiescence;

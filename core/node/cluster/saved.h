@@ -11,9 +11,9 @@ typedef struct OrrSaved {
         bool failed;      /* the disk would not take it */
         OrrTime again_at; /* not before */
     } epoch;
+    /* The node confirms its map of slots only when it has stored these changes. */
     struct {
-        uint64_t
-            count; /* So many changes had to be stored before the node confirmed its map. */
+        uint64_t count;
         uint64_t saved; /* The disk has so many of these changes. */
         bool failed;
     } needed;

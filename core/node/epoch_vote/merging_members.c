@@ -6,7 +6,8 @@
  * so in its probes, and the receivers assume lww of all failed members. */
 #include "node/epoch_vote/kind.h"
 
-/* A member follows its shard to lww before it sends its next probe. */
+/* The flag of any mate counts, because a member may follow its shard to lww and be cut off
+ * before its next probe. */
 bool
 orr_member_may_merge(const OrrMember *member)
 {
