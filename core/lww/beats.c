@@ -197,6 +197,7 @@ advance(OrrLww *self)
 
             self->parted_ms = MAX(self->parted_ms, sent_ms + self->clock.ahead_max_ms);
             self->some_absent = true;
+            self->absent_ms = self->now.wall_ms;
             peer->was_absent = true;
             self->dropped.parted = peer->heard_mark;
         }

@@ -221,7 +221,8 @@ orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer, M
     Emptied emptied = {writer, orr_mark_ms(written) - self->clock.ahead_max_ms, true};
     Item head;
 
-    if (!has_cache(self) || writer->is_old ||
+    /* A writer of 0.3.0 drops the expiry also if it has evicted nothing. */
+    if (!has_cache(self) || writer->is_old || (writer->informs && !writer->has_evicted) ||
         (self->cache.evicted && !orr_lww_is_pressed(self))) {
         return;
     }
@@ -248,6 +249,17 @@ guards_new_hash(OrrLww *self, const Item *item)
            !orr_lww_is_pressed(self) && orr_lww_has_live_field(self, &item->name, -1);
 }
 
+/* A member that is or was absent may have added a field, which still needs the expiry. */
+static void
+sweep_empty_hash(OrrLww *self, const Item *head)
+{
+    if (self->cache.evicted || orr_lww_has_old_peer(self)) {
+        orr_lww_drop(self, head, NULL);
+    } else if (!self->some_absent && self->stable_ms > self->absent_ms) {
+        orr_lww_remove(self, head, NULL);
+    }
+}
+
 static void
 sweep_item(OrrLww *self, const Item *item, void *context)
 {
@@ -265,8 +277,7 @@ sweep_item(OrrLww *self, const Item *item, void *context)
         }
     } else if (is_expiry_of_empty(self, item) && has_cache(self)) {
         if (orr_lww_is_pressed(self) && may_go(self, value)) {
-            (self->cache.evicted || orr_lww_has_old_peer(self) ? orr_lww_drop : orr_lww_remove)(
-                self, item, context);
+            sweep_empty_hash(self, item);
         }
     } else if (may_go(self, value) && !guards_new_hash(self, item)) {
         orr_lww_note_dropped(self, item);

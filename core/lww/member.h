@@ -219,6 +219,7 @@ struct OrrLww {
     Marks *stable;
     int64_t stable_ms; /* all that was written before this time is here */
     bool some_absent;  /* `stable` leaves out a member that has been silent for too long */
+    int64_t absent_ms; /* A member was last left out at this time. */
     int64_t parted_ms; /* such members have no write of the others from after this time */
     Marks *floor;
     Marks *shown;   /* operations in the store that came without those before them */
