@@ -21,6 +21,18 @@ drop_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
     }
 }
 
+static void
+drop_taken_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
+{
+    OrrVersion before = node->data.version;
+
+    drop_keys(node, range, out);
+    if (node->data.version != before && node->era.kind->streams &&
+        !orr_node_may_lose_data(node)) {
+        node->strays.dropped_until = orr_replication_offset(node->replication);
+    }
+}
+
 /* A slot may come back at once, and a power cut must not bring its old keys back then. */
 static void
 sync_drops(OrrNode *node, OrrVersion before, OrrEffects *out)
@@ -208,7 +220,7 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
             } else if (lists_all_strays(node)) {
                 orr_replication_lose_keys(node->replication, &range, 0, out);
             }
-            drop_keys(node, &range, out);
+            drop_taken_keys(node, &range, out);
         }
         /* This node has yet to learn the owner. */
         node->role.strays |= orr_slotmap_get(node->context.slotmap, range.first).version == 0;
@@ -253,7 +265,7 @@ lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out
         } else if (!wanted) {
             orr_replication_lose_slots(node->replication, range, out);
         }
-        drop_keys(node, range, out);
+        (is_taken ? drop_taken_keys : drop_keys)(node, range, out);
         return;
     }
     note_strays(node, range, wanted);
@@ -428,6 +440,20 @@ orr_node_note_assignment(OrrNode *node)
     node->role.search_known_at = node->now.mono_ns + node->config.settings.node_timeout_ns;
 }
 
+static bool
+has_failed_primary(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->list[i]->state == ORR_MEMBER_FAILED &&
+            orr_member_is_primary(members->list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
 {
@@ -446,7 +472,9 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
         empty_gained_slots(node, claim, out);
     } else if (is_own && assigns_anew(node, claim, !orr_node_may_lose_data(node))) {
         orr_node_note_assignment(node);
-        orr_slot_set_add_range(&node->strays.assigned, claim->range);
+        if (has_failed_primary(node)) {
+            orr_slot_set_add_range(&node->strays.assigned, claim->range);
+        }
     }
     sync_drops(node, written, out);
 }

@@ -31,8 +31,13 @@ typedef struct OrrStrays {
     /* As a replica, the node has heard that these slots have left. Its primary may have moved
      * and deleted their keys. */
     OrrSlotSet missed;
-    OrrTime missed_at;   /* of the last such news */
-    OrrSlotSet assigned; /* These slots came without the keys of their previous owner. */
+    OrrTime missed_at; /* of the last such news */
+    /* An operator has assigned these slots anew while a shard was dead, and some shard has yet
+     * to say that it has no keys of them (move_missed.c). */
+    OrrSlotSet assigned;
+    /* The last delete of keys whose slots were taken ends at this offset; 0: none is pending.
+     */
+    uint64_t dropped_until;
     /* An earlier release has written the data, and this node has not served since. A move that
      * was called off may have left the only copies of keys here. */
     bool may_be_old;

@@ -2,13 +2,13 @@
  * is in them. */
 #include "base/like.h"
 #include "election/kinds.h"
-#include "membership/tell.h"
 #include "node/clients/bytes_key.h"
 #include "node/clients/quiesce.h"
 #include "node/clients/transaction.h"
 #include "node/cluster/apply.h"
 #include "node/commands/command_cluster.h"
 #include "node/data/copies.h"
+#include "node/moves/keys/move.h"
 
 static void
 answer_client(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
@@ -303,47 +303,25 @@ splits_a_move(OrrCommandContext *context, const GArray *claims)
     return false;
 }
 
-/* Returns a primary that may not know that it has lost slots, or NULL. */
-static const OrrMember *
-find_unaware_primary(const OrrNode *node)
-{
-    const OrrMembers *members = node->context.members;
-
-    for (size_t i = 0; i < members->count; i++) {
-        const OrrMember *member = members->list[i];
-
-        if (member->shard != members->self->shard && orr_member_counts(member) &&
-            orr_member_is_primary(member) && !member->probe.had_same_slots &&
-            !orr_member_is_in_reach(member)) {
-            return member;
-        }
-    }
-    return NULL;
-}
-
 /* True if the claims give up a slot that this shard has taken from an absent one and served;
  * the client is then told. That owner would keep its outdated keys, and serve them after
  * ADDSLOTS. */
 static bool
-hides_an_owner(OrrCommandContext *context, const GArray *claims)
+awaits_old_owner(OrrCommandContext *context, const GArray *claims)
 {
     const OrrNode *node = orr_command_node(context);
-    const OrrMember *unaware = find_unaware_primary(node);
     char id[ORR_ID_HEX_SIZE + 1];
 
-    if (unaware == NULL || orr_transaction_is_running(orr_command_client(context)) ||
-        orr_node_may_lose_data(node) || orr_imitates(&node->config.settings)) {
+    if (orr_transaction_is_running(orr_command_client(context)) ||
+        orr_imitates(&node->config.settings)) {
         return false;
     }
     for (guint i = 0; i < claims->len; i++) {
-        OrrSlotRange range = g_array_index(claims, OrrSlotsRecord, i).range;
+        if (orr_missed_find_old_owner(node, g_array_index(claims, OrrSlotsRecord, i).range,
+                                      id)) {
+            g_autofree char *text = g_strdup_printf("TRYAGAIN " ORR_SHARD_SILENT, id);
 
-        if (orr_slot_set_overlaps(&node->strays.assigned, range) &&
-            !orr_slot_set_overlaps(&node->slots.added, range)) {
-            orr_id_format(&unaware->id, id);
-            orr_reply_error_about(
-                context->reply, "TRYAGAIN Node ", orr_bytes_of_string(id),
-                " may have outdated keys of these slots. If it is gone, run CLUSTER FORGET");
+            orr_reply_error(context->reply, text);
             return true;
         }
     }
@@ -358,7 +336,7 @@ propose(OrrCommandContext *context, const GArray *claims)
     bool decided;
 
     if (gives_up_own_slots(node, claims) &&
-        (splits_a_move(context, claims) || hides_an_owner(context, claims) ||
+        (splits_a_move(context, claims) || awaits_old_owner(context, claims) ||
          !reaches_all_writers(context))) {
         return;
     }

@@ -548,6 +548,10 @@ void orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, O
 
 /* True if no slot may leave, because the shard of node `id` has not answered. */
 bool orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
+/* True if this shard has taken and served some of the slots, and node `id` may have older keys.
+ */
+bool orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range,
+                               char id[ORR_ID_HEX_SIZE + 1]);
 /* True if that shard may have keys of the slot from a move that this node does not know. */
 bool orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot);
 /* True if neither the slot nor its keys may go to `target` yet. */

@@ -17,6 +17,7 @@
  * deletion, so after a restart or a failover every key of those groups matches.
  */
 #include "base/xxh3.h"
+#include "node/data/copies.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
 #include "wire/bytes.h"
@@ -96,10 +97,9 @@ is_silent(const OrrNode *node, const OrrShard *shard)
     return false;
 }
 
-/* A cache must be able to pass slots on while nodes are dead. A dead shard without slots is as
- * a rule the one whose slots an operator has assigned anew. */
-bool
-orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
+/* A cache must be able to pass slots on while nodes are dead. */
+static bool
+find_silent(const OrrNode *node, bool counts_emptied, char id[ORR_ID_HEX_SIZE + 1])
 {
     const OrrMembers *members = node->context.members;
 
@@ -108,13 +108,27 @@ orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
         const OrrShard *shard = members->shards[i];
 
         if (is_silent(node, shard) &&
-            (shard->slot_count > 0 || !orr_dead_is(node, &shard->id))) {
+            (counts_emptied || shard->slot_count > 0 || !orr_dead_is(node, &shard->id))) {
             orr_id_format(orr_id_is_none(&shard->primary) ? &shard->mates->id : &shard->primary,
                           id);
             return true;
         }
     }
     return false;
+}
+
+/* A dead shard without slots is as a rule the one whose slots an operator has assigned anew. */
+bool
+orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
+{
+    return find_silent(node, false, id);
+}
+
+bool
+orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range, char id[ORR_ID_HEX_SIZE + 1])
+{
+    return orr_slot_set_overlaps(&node->strays.assigned, range) &&
+           !orr_slot_set_overlaps(&node->slots.added, range) && find_silent(node, true, id);
 }
 
 bool
@@ -166,6 +180,23 @@ holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
            (open->state == ORR_OPEN_TAKING && orr_id_equal(&open->peer, owner));
 }
 
+/* A slot may come back as soon as this shard has answered. Neither a power cut nor a failover
+ * may then bring back the keys that it had before the slot was taken. */
+static bool
+has_safe_drops(OrrNode *node)
+{
+    /* The offset may be of a history that this node has left since. */
+    uint64_t until = MIN(node->strays.dropped_until, orr_copies_position(node));
+
+    if (until != 0 && node->era.kind->streams &&
+        !orr_node_is_safe(node, until,
+                          (OrrHolders){.disk = true, .all = ORR_MATES_ELECTABLE})) {
+        return false;
+    }
+    node->strays.dropped_until = 0;
+    return true;
+}
+
 void
 orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question,
                        OrrEffects *out)
@@ -173,7 +204,8 @@ orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *ques
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove answer = {.number = question->number};
 
-    if (question->version != orr_slotmap_digest(node->context.slotmap)) {
+    if (question->version != orr_slotmap_digest(node->context.slotmap) ||
+        !has_safe_drops(node)) {
         return; /* The peer asks again. */
     }
     for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
@@ -305,6 +337,7 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
         bool is_in_table = search->is_in_table;
 
         orr_missed_end(search);
+        node->strays.assigned = (OrrSlotSet){0};
         node->moves->stir = true;
         if (is_in_table) {
             orr_open_changed(node, out);
