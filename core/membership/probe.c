@@ -181,7 +181,7 @@ orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEf
         orr_members_watch(detector->context->members, peer);
     }
     if (message.reads_fields && detector->context->merges) {
-        peer->probe.lww.sent = now_ns;
+        peer->probe.announced.sent = now_ns;
     }
     send_pulse(detector, &peer->address, &message, &extras, out);
     orr_quorum_probe(detector, now_ns, peer, out);

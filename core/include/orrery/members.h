@@ -149,7 +149,7 @@ typedef struct OrrProbe {
         OrrTime sent;
         OrrTime answered;
         OrrTime confirmed;
-    } lww;
+    } announced;
     OrrTime tombstone_at; /* A node last called it forgotten at this time; or 0. */
     /* It has told this node's departure of that time that it stays, or that it leaves. */
     OrrTime stays_for;

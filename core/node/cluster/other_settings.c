@@ -134,11 +134,11 @@ note_lww(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *
     }
     if (node->era.announces_lww && message->type == ORR_MESSAGE_PONG &&
         pulse->probe <= (uint64_t)peer->probe.sent &&
-        (pulse->probe == (uint64_t)peer->probe.lww.sent ||
+        (pulse->probe == (uint64_t)peer->probe.announced.sent ||
          !orr_member_can(peer, ORR_CAN_READ_FIELDS))) {
-        peer->probe.lww.answered = (OrrTime)pulse->probe;
+        peer->probe.announced.answered = (OrrTime)pulse->probe;
         if (pulse->slots_digest == orr_slotmap_digest(node->context.slotmap)) {
-            peer->probe.lww.confirmed = peer->probe.lww.answered;
+            peer->probe.announced.confirmed = peer->probe.announced.answered;
         }
     }
 }

@@ -1,6 +1,7 @@
 /* command_setslot.c - CLUSTER SETSLOT: the steps of a move, as an operator's tool drives them.
  * Each is answered when the replicas of this shard know it, too; inside of a transaction, at
  * once. */
+#include "node/clients/quiesce.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command.h"
 #include "node/commands/command_cluster.h"
@@ -186,6 +187,23 @@ has_keys_given_up(const OrrNode *node, uint16_t slot)
            orr_keyspace_count_slot(node->keyspace, slot) > 0;
 }
 
+/* A replica that heard of the import first would take its old keys for imported ones. */
+static bool
+awaits_drops(OrrCommandContext *context)
+{
+    OrrNode *node = orr_command_node(context);
+
+    if (orr_missed_has_safe_drops(node)) {
+        return false;
+    }
+    if (!orr_quiesce_park(node, orr_command_client(context))) {
+        orr_reply_error(
+            context->reply,
+            "TRYAGAIN The disk or a replica of this node still has old keys of a lost slot");
+    }
+    return true;
+}
+
 static bool
 takes_strays(const OrrCommandContext *context)
 {
@@ -236,7 +254,7 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, text);
     } else if (!(owned ? orr_client_waits_for_rivals(node, context, slot) ||
                              awaits_rollback(context, slot, &member->shard->id)
-                       : awaits_late_clients(context, slot))) {
+                       : awaits_drops(context) || awaits_late_clients(context, slot))) {
         orr_cluster_trace_admin(context);
         orr_slot_set_put(&node->moves->asked_unopened, slot, false);
         propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);

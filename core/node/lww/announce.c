@@ -23,7 +23,8 @@ has_other_shard(const OrrMembers *members)
 static bool
 has_confirmed(const OrrMembers *members, const OrrMember *member, const void *since_ns)
 {
-    return member == members->self || member->probe.lww.confirmed >= *(const OrrTime *)since_ns;
+    return member == members->self ||
+           member->probe.announced.confirmed >= *(const OrrTime *)since_ns;
 }
 
 /* Returns true if the primaries and voters in reach have answered, and a majority has
@@ -44,7 +45,7 @@ probe_others(OrrNode *node, OrrTime since_ns, OrrEffects *out)
             !(orr_member_is_primary(member) || orr_members_is_voter(members, member))) {
             continue;
         }
-        have_answered &= probe->lww.answered >= since_ns;
+        have_answered &= probe->announced.answered >= since_ns;
         if (probe->sent < since_ns ||
             (probe->awaiting == 0 && now_ns - probe->sent >= again_ns)) {
             orr_detector_probe(node->detector, now_ns, member, out);

@@ -552,6 +552,8 @@ bool orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
  */
 bool orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range,
                                char id[ORR_ID_HEX_SIZE + 1]);
+/* True if the disk and the electable replicas have the deletes of the keys of taken slots. */
+bool orr_missed_has_safe_drops(OrrNode *node);
 /* True if that shard may have keys of the slot from a move that this node does not know. */
 bool orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot);
 /* True if neither the slot nor its keys may go to `target` yet. */

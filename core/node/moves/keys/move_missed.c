@@ -182,8 +182,8 @@ holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
 
 /* A slot may come back as soon as this shard has answered. Neither a power cut nor a failover
  * may then bring back the keys that it had before the slot was taken. */
-static bool
-has_safe_drops(OrrNode *node)
+bool
+orr_missed_has_safe_drops(OrrNode *node)
 {
     /* The offset may be of a history that this node has left since. */
     uint64_t until = MIN(node->strays.dropped_until, orr_copies_position(node));
@@ -205,7 +205,7 @@ orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *ques
     OrrMove answer = {.number = question->number};
 
     if (question->version != orr_slotmap_digest(node->context.slotmap) ||
-        !has_safe_drops(node)) {
+        !orr_missed_has_safe_drops(node)) {
         return; /* The peer asks again. */
     }
     for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
