@@ -13,11 +13,14 @@ orr_member_may_merge(const OrrMember *member)
 {
     bool found = member->shard->may_run_lww;
 
+    if (!orr_member_counts(member)) {
+        return false; /* A shard can have thousands of tombstones. */
+    }
     for (const OrrMember *mate = member->shard->mates; mate != NULL && !found;
          mate = mate->next_mate) {
         found = mate->probe.merges && orr_member_counts(mate);
     }
-    return found && orr_member_counts(member);
+    return found;
 }
 
 void
