@@ -223,20 +223,20 @@ typedef struct ModelHost {
     bool is_forced;         /* an operator has told it to take over whatever it lacks */
     bool was_harmed; /* its disk has lost synced data, and it has not been stepped since */
     SimDiskHarm harm;
+    uint32_t cache_term;   /* This was its last term with `replication: cache`, or 0. */
+    OrrTime cache_term_ns; /* The model first saw that term then. */
     OrrTime lww_since_ns;
     OrrTime died_ns;
     OrrTime absent_ns;   /* its last death at which it led or followed a primary; or -1 */
     OrrTime followed_ns; /* It was last seen to follow a primary at this time. */
     OrrTime served_ns;   /* It was last seen to serve as primary at this time. */
     OrrTime restarted_ns;
-    OrrTime no_sync_ns;    /* The node last ran with `appendfsync: no` at this time. */
-    OrrTime unsynced_ns;   /* writes from then on were not synced for certain at that restart */
-    OrrTime wiped_ns;      /* when its disk last lost synced data; or -1 */
-    OrrTime rebuilt_ns;    /* lww: when it was last seen in or after a new rebuild; or 0 */
-    int64_t clock_ms;      /* its cluster clock in its last step */
-    uint32_t cache_term;   /* This was its last term with `replication: cache`, or 0. */
-    OrrTime cache_term_ns; /* The model first saw that term then. */
-    uint64_t rebuilds;     /* that its process had finished at the last look */
+    OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
+    OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
+    OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
+    OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */
+    int64_t clock_ms;    /* its cluster clock in its last step */
+    uint64_t rebuilds;   /* that its process had finished at the last look */
     OrrTime forced_until_ns; /* Under lww, that command counts until this time. */
     OrrTime gap_ns;          /* when it last called its ledger incomplete; or -1 */
     GArray *progress;        /* of ModelProgress, in order of time */
