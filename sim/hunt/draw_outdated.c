@@ -44,11 +44,12 @@ sim_draw_stale_disk(Timeline *self)
         sim_draw_operations(self, "{1|2}", change_ms, pause_ms);
     }
     if (sim_templates_chance(templates, 60)) {
-        draw_from(self, sim_hunt_later_changes, victims, change_ms + sim_templates_below(templates, pause_ms),
-                  0);
+        draw_from(self, sim_hunt_later_changes, victims,
+                  change_ms + sim_templates_below(templates, pause_ms), 0);
     }
     draw_from(self, sim_hunt_cut_restarts, victims, restart_ms, cut_ms);
-    draw_from(self, sim_hunt_later_changes, victims, restart_ms + sim_templates_below(templates, cut_ms), 0);
+    draw_from(self, sim_hunt_later_changes, victims,
+              restart_ms + sim_templates_below(templates, cut_ms), 0);
     sim_draw_operations(self, "{0|0|1|2}", restart_ms + sim_templates_below(templates, cut_ms),
                         cut_ms);
     if (sim_templates_chance(templates, 40)) {
@@ -65,7 +66,8 @@ choose_next_owner(SimDraw *draw)
     unsigned count = draw->cluster->shard_count;
 
     sim_draw_swap_ends(draw);
-    draw->home = (draw->away + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) % count;
+    draw->home =
+        (draw->away + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) % count;
     sim_draw_swap_ends(draw);
     sim_draw_aim_at(draw, draw->home);
 }
@@ -92,7 +94,8 @@ sim_draw_reassignments(Timeline *self)
         draw_from(self, sim_hunt_shard_kinds, "shard {shard}",
                   cut_ms - sim_draw_span_ms(draw, 2 * FIRST_MS), 0);
     }
-    draw_from(self, sim_hunt_absences, "{shard {shard}|shard {shard}|shard {shard}|{member}}", cut_ms, lasts_ms);
+    draw_from(self, sim_hunt_absences, "{shard {shard}|shard {shard}|shard {shard}|{member}}",
+              cut_ms, lasts_ms);
     draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
     for (unsigned i = sim_templates_number(templates, "{0|1|2|4|6}"); i > 0; i--) {
         unsigned kind = sim_templates_below(templates, 10);
@@ -103,8 +106,12 @@ sim_draw_reassignments(Timeline *self)
         if (kind == 0) {
             sim_draw_operations(self, "1", at_ms, draw->timeout_ms);
         } else {
-            draw_from(self, kind < 3 ? sim_hunt_absences : kind < 5 ? sim_hunt_seizures : sim_hunt_owner_changes,
-                      "{{primary}|{member}|shard {shard}}", at_ms, sim_draw_between_ms(draw, 10, 600));
+            draw_from(self,
+                      kind < 3   ? sim_hunt_absences
+                      : kind < 5 ? sim_hunt_seizures
+                                 : sim_hunt_owner_changes,
+                      "{{primary}|{member}|shard {shard}}", at_ms,
+                      sim_draw_between_ms(draw, 10, 600));
         }
     }
     draw->settle_ms = MAX(self->last_ms, cut_ms + lasts_ms) + 2 * draw->timeout_ms;
