@@ -188,11 +188,11 @@ orr_cluster_failover(OrrCommandContext *context)
                         "ERR A witness has no data: send CLUSTER FAILOVER to a replica");
     } else if (node->data.disk_failed && (context->arg_count == 2 || node->consensus != NULL)) {
         orr_reply_error(context->reply, ORR_ERROR_DISK_FAILED);
+    } else if (node->role.forgotten) {
+        orr_reply_error(context->reply, "ERR This node was forgotten, and cannot serve. Admit "
+                                        "it with CLUSTER MEET at a member first");
     } else if (takes_over) {
         orr_cluster_change(context, &takeover);
-    } else if (node->role.forgotten) {
-        orr_reply_error(context->reply, "ERR This node was forgotten, and gets no votes. Admit "
-                                        "it with CLUSTER MEET at a member first");
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
         orr_reply_error(context->reply, "ERR This node has not joined its cluster yet, and "
                                         "does not know the voters. Wait until a seed answers");
