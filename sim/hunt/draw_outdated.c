@@ -59,17 +59,48 @@ sim_draw_stale_disk(Timeline *self)
     draw->settle_ms = MAX(self->last_ms, restart_ms + cut_ms) + 2 * draw->timeout_ms;
 }
 
-/* The source is the shard that has last been given the slot, and the target is any other. */
+static void
+set_ends(SimDraw *draw, unsigned source, unsigned target)
+{
+    draw->home = target;
+    draw->away = source;
+    sim_draw_swap_ends(draw);
+    sim_draw_aim_at(draw, source);
+}
+
+/* The source is mostly the shard that has last been given the slot. The target is any other. */
 static void
 choose_next_owner(SimDraw *draw)
 {
     unsigned count = draw->cluster->shard_count;
+    unsigned source = sim_templates_chance(&draw->templates, 60) ? draw->away : draw->home;
+
+    set_ends(draw, source,
+             (source + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) % count);
+}
+
+/* The slot goes back to its first owner around `back_ms`, when the absence of that one ends. */
+static void
+draw_return(Timeline *self, unsigned back_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned at_ms = back_ms - sim_draw_between_ms(draw, 0, 200);
 
     sim_draw_swap_ends(draw);
-    draw->home =
-        (draw->away + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) % count;
-    sim_draw_swap_ends(draw);
-    sim_draw_aim_at(draw, draw->home);
+    for (unsigned i = sim_templates_number(templates, "{3|5|8}"); i > 0; i--) {
+        unsigned kind = sim_templates_below(templates, 10);
+
+        sim_draw_aim_at(draw, sim_templates_chance(templates, at_ms < back_ms ? 70 : 20)
+                                  ? draw->home
+                                  : draw->away);
+        draw_from(self,
+                  kind < 2   ? sim_hunt_absences
+                  : kind < 5 ? sim_hunt_owner_changes
+                             : sim_hunt_returns,
+                  "{{primary}|{member}}", at_ms, sim_draw_between_ms(draw, 10, 600));
+        at_ms += sim_draw_between_ms(draw, 0, 150);
+    }
 }
 
 /* In these runs the operators give the slot of an absent shard to one shard after another:
@@ -78,6 +109,7 @@ choose_next_owner(SimDraw *draw)
  *       |------------- it is cut off, paused or down -------------|
  *                 ^ another shard takes the slot
  *                     ^  ^   ^ the new owner fails, or passes the slot on
+ *                                                  ^   ^  ^  ^ or gives it back
  */
 void
 sim_draw_reassignments(Timeline *self)
@@ -87,17 +119,22 @@ sim_draw_reassignments(Timeline *self)
     unsigned cut_ms = 3 * FIRST_MS;
     unsigned lasts_ms = sim_draw_between_ms(draw, 500, 1500);
     unsigned at_ms = cut_ms + sim_draw_between_ms(draw, 50, 300);
+    bool returns = sim_templates_chance(templates, 50);
 
     sim_draw_aim_at(draw, draw->home);
     sim_draw_narrow_operations(self);
-    if (sim_templates_chance(templates, 60)) {
+    if (sim_templates_chance(templates, returns ? 20 : 60)) {
         draw_from(self, sim_hunt_shard_kinds, "shard {shard}",
                   cut_ms - sim_draw_span_ms(draw, 2 * FIRST_MS), 0);
     }
     draw_from(self, sim_hunt_absences, "{shard {shard}|shard {shard}|shard {shard}|{member}}",
               cut_ms, lasts_ms);
     draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
-    for (unsigned i = sim_templates_number(templates, "{0|1|2|4|6}"); i > 0; i--) {
+    if (returns) {
+        draw_return(self, cut_ms + lasts_ms);
+    }
+    for (unsigned i = returns ? 0 : sim_templates_number(templates, "{0|1|2|4|6}"); i > 0;
+         i--) {
         unsigned kind = sim_templates_below(templates, 10);
 
         choose_next_owner(draw);

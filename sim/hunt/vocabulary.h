@@ -140,6 +140,7 @@ extern const SimHuntRow sim_hunt_cut_restarts[];
 extern const SimHuntRow sim_hunt_shard_kinds[];
 extern const SimHuntRow sim_hunt_absences[];
 extern const SimHuntRow sim_hunt_seizures[];
+extern const SimHuntRow sim_hunt_returns[];
 extern const SimHuntRow sim_hunt_owner_changes[];
 /* In these tables the weight is a chance in percent, and each row is drawn by itself. */
 extern const SimHuntRow sim_hunt_settings[];

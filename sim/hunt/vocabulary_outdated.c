@@ -83,3 +83,15 @@ const SimHuntRow sim_hunt_owner_changes[] = {
     {2, "admin {target} CLUSTER ADDSLOTS {one-slot}", SEIZES, HUNT_RESETS, 0, NULL},
     {0},
 };
+
+const SimHuntRow sim_hunt_returns[] = {
+    {3, "admin {source} CLUSTER DELSLOTS {one-slot}", SEIZES, HUNT_RESETS, 0, ADD_SLOT},
+    {2, "admin {target} CLUSTER ADDSLOTS {one-slot}", SEIZES, HUNT_RESETS, 0, NULL},
+    {2, "admin {{source}|{target}|primaries} {set-slot} NODE {target}", SEIZES, HUNT_RESETS, 0,
+     CLOSE_SLOT},
+    {2, "admin {source} CLUSTER MIGRATESLOTS SLOTSRANGE {one-slot} {one-slot} NODE {target}",
+     HUNT_SHARDS, 0, HUNT_PLANS, NULL},
+    {2, "migrate slots {one-slot} from {source} to {target}", SEIZES, HUNT_RESETS, 0,
+     CLOSE_SLOT},
+    {0},
+};
