@@ -190,7 +190,8 @@ finish_returned(SimWorld *world, SimItem *item)
             was_revived_by_failover(world, found, deletion, read) ||
             sim_judge_removed_nothing(world,
                                       (size_t)(deletion - sim_history_at(world->history, 0))) ||
-            (found != NULL && sim_call_may_be_late(found))) {
+            (found != NULL &&
+             (sim_call_may_be_late(found) || sim_lww_is_listed_as_late(world, found)))) {
             continue;
         }
         g_snprintf(note, sizeof note, "%s was deleted by %s at %.3f s, and %s had it again",

@@ -657,3 +657,16 @@ sim_lww_most_tombstones(SimWorld *world)
     }
     return most;
 }
+
+bool
+sim_lww_is_listed_as_late(const SimWorld *world, const SimCall *call)
+{
+    const LwwItem *item = sim_lww_is_used(world) ? sim_lww_item_of_call(world, call) : NULL;
+
+    for (guint i = 0; item != NULL && i < item->writes->len; i++) {
+        if (lww_write_at(item, i)->is_late && lww_write_at(item, i)->number == call->number) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -57,6 +57,8 @@ typedef enum SimLwwFate {
 
 /* The fate of an acknowledged write that history.h misses at the end. */
 SimLwwFate sim_lww_fate(const SimWorld *world, size_t op);
+/* True if a member has listed this write as one that may have undone a dropped delete. */
+bool sim_lww_is_listed_as_late(const SimWorld *world, const SimCall *call);
 /* SIM_CHECK_CONFLICTS to SIM_CHECK_SESSION_VIOLATIONS. */
 SimNumber sim_lww_measure(SimWorld *world, const SimSentence *check, const SimPeriod *period);
 /* A line of the report, if lww was used. */

@@ -34,6 +34,7 @@ typedef struct LwwWrite {
     bool dropped;     /* by some member */
     bool has_expired; /* by the clock of a member that dropped it, which may go back later */
     bool listed;      /* as a loser, by some member */
+    bool is_late;     /* A member has listed it as a write that may have undone a delete. */
     bool agreed_with; /* a delete that lost to another one */
 } LwwWrite;
 

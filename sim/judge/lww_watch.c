@@ -435,6 +435,11 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
                                                          : NULL;
 
     if (conflict->reason == ORR_MERGE_DROPPED) {
+        LwwWrite *late = write_of_side(item, &conflict->won, item->writes->len);
+
+        if (late != NULL) {
+            late->is_late = true;
+        }
         check_late_write(member, item);
         return;
     }
