@@ -47,8 +47,17 @@ typedef struct Beat {
 static bool
 may_be_outdated(const OrrLww *self, const Peer *peer)
 {
-    return peer->incarnation != 0 ? lww_is_outdated(self, peer->seen, self->floor)
-                                  : peer->was_absent || self->had_stale_peer;
+    if (peer->incarnation != 0) {
+        return lww_is_outdated(self, peer->seen, self->floor);
+    }
+    return peer->was_absent ||
+           (self->had_stale_peer && orr_marks_get(self->current_peers, &peer->id, 1) == 0);
+}
+
+static bool
+is_stale(const OrrLww *self, const Peer *peer)
+{
+    return may_be_outdated(self, peer) || lww_has_stale_operations(self, peer);
 }
 
 /* On disk */
@@ -63,11 +72,27 @@ stored_flags(const OrrLww *self)
         const Peer *peer = lww_peer_at(self, i);
 
         among_others |= !peer->is_cache;
-        has_stale_peer |= may_be_outdated(self, peer) || lww_has_stale_operations(self, peer);
+        has_stale_peer |= is_stale(self, peer);
     }
     return (uint64_t)((self->cache.evicted ? STORED_EVICTED : 0) |
                       (among_others ? STORED_AMONG_OTHERS : 0) |
                       (has_stale_peer ? STORED_STALE_PEER : 0));
+}
+
+/* Without this list, a restart would make the new writes of all peers count as late. */
+static void
+put_current_peers(OrrLww *self, GByteArray *bytes)
+{
+    g_autoptr(GArray) current = orr_marks_new();
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
+
+        if (!is_stale(self, peer) && !peer->has_late_writes) {
+            orr_marks_raise(current, (MarkOf){.node = peer->id, .incarnation = 1, .mark = 1});
+        }
+    }
+    orr_put_marks(bytes, self->peers->len > 0 ? current : self->current_peers);
 }
 
 void
@@ -85,6 +110,9 @@ orr_lww_store_marks(OrrLww *self)
     orr_put_marks(bytes, self->evicted);
     orr_put_number(bytes, stored_flags(self));
     orr_lww_put_purges(self, bytes);
+    if ((stored_flags(self) & STORED_STALE_PEER) != 0) {
+        put_current_peers(self, bytes);
+    }
     g_array_set_size(self->receipt, 0);
     if (!orr_bytes_equal(orr_lww_bytes(bytes), orr_lww_bytes(self->stored_marks))) {
         g_byte_array_set_size(self->stored_marks, 0);
@@ -113,6 +141,9 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
     self->cache.among_others = (flags & STORED_AMONG_OTHERS) != 0;
     self->had_stale_peer = (flags & STORED_STALE_PEER) != 0;
     orr_lww_get_purges(self, &reader);
+    if (reader.rest.size > 0) {
+        orr_get_marks(&reader, self->current_peers);
+    }
     return !reader.failed;
 }
 

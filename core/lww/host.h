@@ -10,8 +10,8 @@
  * on a string that both have takes one entry (data/keyspace_share.h). Call it once, before the
  * start, while that keyspace or the store is new. The pointer must outlive the member. */
 void orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers);
-/* The caller frees the list of conflicts; the member begins an empty one. */
-OrrConflicts *orr_lww_steal_conflicts(OrrLww *lww);
+/* The member owns and continues the `other` list. The caller frees the returned one. */
+OrrConflicts *orr_lww_swap_conflicts(OrrLww *lww, OrrConflicts *other);
 /* As orr_lww_free(), but the caller frees the store. */
 OrrKeyspace *orr_lww_free_but_store(OrrLww *lww);
 

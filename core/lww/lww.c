@@ -61,11 +61,14 @@ new_array(OrrLww *self, guint element_size)
 static void
 make_buffers(OrrLww *self)
 {
-    Marks **marks[] = {
-        &self->seen,       &self->stable,  &self->floor,          &self->shown,
-        &self->evicted,    &self->folded,  &self->compare.theirs, &self->compare.their_floor,
-        &self->read[0],    &self->read[1], &self->read[2],        &self->read[3],
-        &self->to_pass_on, &self->receipt};
+    Marks **marks[] = {&self->seen,           &self->stable,
+                       &self->floor,          &self->shown,
+                       &self->evicted,        &self->folded,
+                       &self->compare.theirs, &self->compare.their_floor,
+                       &self->current_peers,  &self->read[0],
+                       &self->read[1],        &self->read[2],
+                       &self->read[3],        &self->to_pass_on,
+                       &self->receipt};
     GArray **shares[] = {&self->shares.item,     &self->shares.head,   &self->shares.walked,
                          &self->shares.received, &self->shares.ours,   &self->shares.theirs,
                          &self->shares.rest,     &self->shares.evicted};
@@ -122,11 +125,12 @@ orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers)
 }
 
 OrrConflicts *
-orr_lww_steal_conflicts(OrrLww *lww)
+orr_lww_swap_conflicts(OrrLww *lww, OrrConflicts *other)
 {
     OrrConflicts *list = lww->conflicts;
 
-    lww->conflicts = orr_conflicts_new();
+    lww->conflicts = other;
+    orr_conflicts_set_max(other, lww->config.conflicts_max);
     return list;
 }
 

@@ -232,7 +232,8 @@ struct OrrLww {
     GByteArray *stored_marks;
     Marks *receipt; /* See orr_lww_take_receipt(). Before the start it has the stored ones. */
     bool logs_receipts;
-    bool had_stale_peer; /* Some peer had such operations before this start. */
+    bool had_stale_peer;  /* Some peer had such operations before this start. */
+    Marks *current_peers; /* These peers had none. Each has mark 1 in incarnation 1. */
     OrrTime leaves_since;
     OrrTime leaves_until;
     bool is_leaving;

@@ -293,9 +293,7 @@ run_reset(OrrCommandContext *context)
         return;
     }
     orr_conflicts_clear(list);
-    if (node->lww.machine != NULL) {
-        orr_conflict_log_all(node);
-    }
+    orr_conflict_log_all(node);
     orr_reply_ok(context->reply);
 }
 

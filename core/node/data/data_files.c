@@ -16,8 +16,10 @@ meta_of(const OrrNode *node, const OrrLineage *lineage)
 static void
 note_generation(OrrNode *node)
 {
+    node->data.save.head_size = 0;
     if (node->era.change != NULL) {
         node->era.change->on_generation(node);
+        node->data.save.head_size = orr_log_size(node->data.log);
     }
 }
 
@@ -333,7 +335,8 @@ orr_node_save(OrrNode *node, OrrEffects *out)
 static bool
 is_log_long(const OrrNode *node)
 {
-    size_t size = node->data.save.old_size + node->era.kind->log_growth(node);
+    size_t written = orr_log_size(node->data.log);
+    size_t size = node->data.save.old_size + written - MIN(written, node->data.save.head_size);
 
     return size > node->config.settings.log_rotate_size && size > orr_node_data_used(node);
 }

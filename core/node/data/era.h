@@ -117,8 +117,6 @@ typedef struct OrrEraKind {
     OrrKeyspace *(*snapshot)(const OrrNode *node);
     /* The meta that says which form the records behind it have. */
     void (*meta)(const OrrNode *node, const OrrLineage *lineage, OrrLogMeta *meta);
-    /* The bytes of the log that a new generation would not repeat. */
-    size_t (*log_growth)(const OrrNode *node);
 
     /* As the functions of replication.h with these names. */
     OrrReplicationState (*state)(const OrrNode *node);

@@ -89,12 +89,6 @@ encode_meta(const OrrNode *node, const OrrLineage *lineage, OrrLogMeta *meta)
     meta->size = orr_lineage_encode(lineage, meta->bytes);
 }
 
-static size_t
-log_growth(const OrrNode *node)
-{
-    return orr_log_size(node->data.log);
-}
-
 static OrrReplicationState
 state(const OrrNode *node)
 {
@@ -166,7 +160,6 @@ const OrrEraKind orr_era_stream = {
     .list_missing = list_missing,
     .snapshot = snapshot,
     .meta = encode_meta,
-    .log_growth = log_growth,
     .state = state,
     .view = view_data,
     .replica = view_replica,

@@ -48,6 +48,7 @@ typedef struct OrrDataState {
         int64_t last_s;   /* wall clock, when the last one was done; before it, of the boot */
         bool failed;      /* the last one */
         size_t old_size;  /* of the logs that earlier processes have written since then */
+        size_t head_size; /* Each generation repeats these bytes, such as the conflicts. */
     } save;
     struct {               /* large values of which only some pieces are here */
         uint64_t progress; /* This sum changes with each piece. */

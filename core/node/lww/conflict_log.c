@@ -1,8 +1,9 @@
 /* conflict_log.c - the list of conflicts in the data files, so that it survives a restart.
  *
  * Each conflict is a meta in the log. A generation with a snapshot begins with the whole list.
+ * The list outlasts changes between lww and async.
  *
- *     "ORRN" | id u64                  the list is empty, and the next conflict has this id
+ *     "ORRN" | id u64                  the whole list follows, and begins with this id
  *     "ORRC" | is_field u8 | reason u8 | certain u8 | key | field | winner | loser
  */
 #include "node/lww/inside.h"
@@ -72,7 +73,7 @@ put_side(OrrWriter *writer, const OrrConflictSide *side)
 static void
 log_from(OrrNode *node, size_t index)
 {
-    const OrrConflicts *list = orr_lww_conflicts(node->lww.machine);
+    const OrrConflicts *list = orr_conflict_log_list(node);
     OrrLogMeta meta;
 
     for (; index < orr_conflicts_count(list); index++) {
@@ -96,7 +97,7 @@ log_from(OrrNode *node, size_t index)
 void
 orr_conflict_log_all(OrrNode *node)
 {
-    size_t count = orr_conflicts_count(orr_lww_conflicts(node->lww.machine));
+    size_t count = orr_conflicts_count(orr_conflict_log_list(node));
     OrrLogMeta meta;
     OrrWriter writer = {meta.bytes, 0};
 
@@ -110,7 +111,7 @@ orr_conflict_log_all(OrrNode *node)
 void
 orr_conflict_log_new(OrrNode *node)
 {
-    const OrrConflicts *list = orr_lww_conflicts(node->lww.machine);
+    const OrrConflicts *list = orr_conflict_log_list(node);
     uint64_t count = orr_conflicts_total(list) - node->lww.inside->conflicts.logged;
 
     if (count > orr_conflicts_count(list)) {
@@ -146,14 +147,23 @@ void
 orr_conflict_log_recover(OrrNode *node, OrrBytes meta)
 {
     OrrLwwInside *self = node->lww.inside;
-    OrrConflicts *list = orr_lww_conflicts(node->lww.machine);
+    OrrConflicts *list = orr_conflict_log_list(node);
     OrrReader reader = {meta, false};
     uint32_t magic = orr_take_u32(&reader);
     OrrConflict conflict;
 
+    if (list == NULL) {
+        list = self->conflicts.kept = orr_conflicts_new();
+        orr_conflicts_set_max(list, node->config.settings.lww_conflicts_max);
+    }
     if (magic == MAGIC_NEW) {
-        orr_conflicts_clear(list);
-        self->conflicts.base = orr_take_u64(&reader) - orr_conflicts_total(list);
+        uint64_t first = orr_take_u64(&reader);
+
+        /* A power cut may have torn a repetition of the list. The list ignores duplicates. */
+        if (first != orr_conflict_log_next_id(node) - orr_conflicts_count(list)) {
+            orr_conflicts_clear(list);
+            self->conflicts.base = first - orr_conflicts_total(list);
+        }
     } else if (magic == MAGIC_CONFLICT) {
         conflict.is_field = orr_take_u8(&reader) != 0;
         conflict.reason = (OrrMergeReason)orr_take_u8(&reader);

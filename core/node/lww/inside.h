@@ -132,10 +132,9 @@ typedef struct OrrLwwInside {
     GByteArray *pieces; /* recovery: the beginning of long marks */
     OrrEffects *outbox; /* messages that wait until the log is written */
     GByteArray *scratch;
-    const char *failure;  /* the error for the command that runs; or NULL */
-    size_t log_head_size; /* bytes with which this generation of the log began */
+    const char *failure; /* the error for the command that runs; or NULL */
     struct {
-        OrrConflicts *kept; /* the list of the last era of lww, while the shard runs async */
+        OrrConflicts *kept; /* This is the list while the shard runs async. */
         uint64_t base;   /* added to the machine's numbers, so that ids go on after a restart */
         uint64_t logged; /* the machine's total when the log last got the new ones */
         uint64_t traced; /* the same for traces */

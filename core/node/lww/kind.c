@@ -161,15 +161,6 @@ encode_meta(const OrrNode *node, const OrrLineage *lineage, OrrLogMeta *meta)
     orr_node_lww_meta(node, meta);
 }
 
-/* Every generation begins with the list of conflicts. */
-static size_t
-log_growth(const OrrNode *node)
-{
-    size_t size = orr_log_size(node->data.log);
-
-    return size - MIN(size, node->lww.inside->log_head_size);
-}
-
 /* Views */
 
 /* The primary of a quiet or readmitted member may have changed to async, and its writes would
@@ -322,7 +313,6 @@ const OrrEraKind orr_era_lww = {
     .list_missing = orr_era_list_missing,
     .snapshot = snapshot,
     .meta = encode_meta,
-    .log_growth = log_growth,
     .state = state,
     .view = view_data,
     .replica = view_replica,

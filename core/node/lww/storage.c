@@ -181,6 +181,15 @@ orr_node_lww_follow_disk(OrrNode *node)
 }
 
 /* Without its era, a node would follow a mate that has missed the change to async. */
+static void
+log_async_era(OrrNode *node)
+{
+    if (node->lww.inside->era.number > 0 || node->lww.inside->was_blank ||
+        node->lww.inside->has_proposed || orr_node_lww_must_begin(node)) {
+        orr_era_log(node);
+    }
+}
+
 void
 orr_node_lww_note_generation(OrrNode *node)
 {
@@ -194,11 +203,11 @@ orr_node_lww_note_generation(OrrNode *node)
         if (node->lww.inside->started) {
             orr_lww_store_marks(node->lww.machine); /* The receipts are in the older files. */
         }
+    } else {
+        log_async_era(node);
+    }
+    if (orr_conflict_log_list(node) != NULL) {
         orr_conflict_log_all(node);
-        node->lww.inside->log_head_size = orr_log_size(node->data.log);
-    } else if (node->lww.inside->era.number > 0 || node->lww.inside->was_blank ||
-               node->lww.inside->has_proposed || orr_node_lww_must_begin(node)) {
-        orr_era_log(node);
     }
 }
 
@@ -237,11 +246,13 @@ to_lww(OrrNode *node)
 {
     OrrKeyspaceCursor all = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
     OrrLww *prepared = orr_prepare_take(node);
+    OrrConflicts *kept = g_steal_pointer(&node->lww.inside->conflicts.kept);
 
-    orr_conflicts_free(node->lww.inside->conflicts.kept);
-    memset(&node->lww.inside->conflicts, 0, sizeof node->lww.inside->conflicts);
     node->lww.machine = prepared != NULL ? prepared : orr_node_lww_new_machine(node);
     node->era.kind = &orr_era_lww;
+    if (kept != NULL) {
+        orr_conflicts_free(orr_lww_swap_conflicts(node->lww.machine, kept));
+    }
     if (prepared == NULL) {
         if (!node->lww.inside->filling) {
             (void)orr_keyspace_iterate(node->keyspace, &all, SIZE_MAX, import,
@@ -270,7 +281,7 @@ to_async(OrrNode *node, uint64_t base)
         orr_node_lww_start(node, false);
     }
     /* The last writes merge just before the change, so nobody has read their conflicts yet. */
-    self->conflicts.kept = orr_lww_steal_conflicts(node->lww.machine);
+    self->conflicts.kept = orr_lww_swap_conflicts(node->lww.machine, orr_conflicts_new());
     orr_node_lww_free_machine(node, node->lww.machine);
     node->lww.machine = NULL;
     node->era.kind = &orr_era_stream;
@@ -423,6 +434,7 @@ orr_era_enter(OrrNode *node, const OrrEra *era)
         uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
         bool lacks_data = node->lww.inside->filling && !node->lww.inside->refills;
 
+        orr_conflict_log_new(node);
         to_async(node, lacks_data ? 0 : end + orr_node_is_primary(node));
         if (lacks_data) { /* A primary now waits for its replicas, as after a start without
                              files. */
@@ -475,7 +487,7 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     if (magic != MAGIC) {
         if (node->lww.machine != NULL && magic == MAGIC_RECEIPT) {
             node->lww.inside->damaged |= !orr_lww_load_receipt(node->lww.machine, reader.rest);
-        } else if (node->lww.machine != NULL) {
+        } else if (node->lww.inside != NULL) {
             orr_conflict_log_recover(node, meta);
         }
         return;
@@ -529,7 +541,7 @@ orr_node_lww_loaded(OrrNode *node)
         if (orr_log_generation(node->data.log) == 1) {
             node->lww.inside->was_blank = true;
         }
-        orr_node_lww_note_generation(node);
+        log_async_era(node);
     }
     /* Each conversion gives the keys other versions, so earlier copies of them differ. */
     if (node->lww.machine == NULL && node->lww.inside->has_replayed_change) {

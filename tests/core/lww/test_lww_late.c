@@ -221,7 +221,27 @@ test_an_expired_field_does_not_return(void)
     }
 }
 
+/* A member restarts while one peer is absent. The writes of its other peer are not late. */
+static void
+test_a_restart_keeps_which_peer_is_absent(void)
+{
+    Rig rig;
+
+    miss_deletes(&rig);
+    rig_cut(&rig, 0, true);
+    rig_set(&rig, 1, "fresh", "new");
+    rig_sync(&rig.members[0]);
+    rig_crash(&rig, 0, false);
+    rig_cut(&rig, 0, false);
+    bring_back(&rig);
+
+    T_TRUE(is_listed(&rig, 0, "session", "renewed"));
+    T_TRUE(!is_listed(&rig, 0, "fresh", "new"));
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_restart_keeps_which_peer_is_absent),
     TEST(test_a_delete_of_another_type_is_listed),
     TEST(test_a_late_expiry_spares_a_new_hash),
     TEST(test_an_expired_field_does_not_return),

@@ -88,6 +88,48 @@ test_change_without_restart(void)
     box_free(box);
 }
 
+static void
+conflict_on(Box *box, const char *key)
+{
+    isolate(box, 1);
+    (void)say(box, 1, "SET %s lost", key);
+    (void)say(box, 0, "SET %s won", key);
+    heal(box);
+}
+
+static void
+change_to(Box *box, bool lww)
+{
+    all_want(box, lww);
+    box_run(box, 5000 * MS);
+    T_EQ(count_lww(box), lww ? 3 : 0);
+}
+
+/* The conflicts survive a change to async, the full copy, restarts, and the change back. */
+static void
+test_conflicts_outlast_changes(void)
+{
+    Box *box = boot_async();
+
+    change_to(box, true);
+    conflict_on(box, "first");
+    change_to(box, false);
+    for (size_t i = 0; i < 4; i++) {
+        restart(box, i % 2);
+        T_HAS(say(box, i % 2, "LWW CONFLICTS;SAVE"), "id 0 key first");
+    }
+    change_to(box, true);
+    conflict_on(box, "second");
+    restart(box, 1);
+    T_HAS(say(box, 1, "LWW CONFLICTS"), "id 0 key first");
+    T_HAS(heard(box), "id 1 key second");
+    change_to(box, false);
+    T_STR_EQ(say(box, 1, "LWW RESET"), "OK");
+    restart(box, 1);
+    T_STR_EQ(say(box, 1, "LWW CONFLICTS"), "");
+    box_free(box);
+}
+
 /* All members die during a change, in either direction and at each millisecond of it. */
 static void
 test_crashes_during_a_change(void)
@@ -520,6 +562,7 @@ static const Test tests[] = {
     TEST(test_quiet_replicas_name_their_dead_primary),
     TEST(test_rolling_restarts),
     TEST(test_change_without_restart),
+    TEST(test_conflicts_outlast_changes),
     TEST(test_crashes_during_a_change),
     TEST(test_a_replica_is_behind),
     TEST(test_back_waits_for_all_writes),
