@@ -423,6 +423,20 @@ was_outlasted(const SimLww *self, const LwwWrite *write)
            (sim_lww_order(kept, write) < 0 || kept->at_ns < write->at_ns);
 }
 
+/* A shard deletes the keys of a slot that has left it. That replaces no client's write. */
+static const LwwWrite *
+held_before_cleanup(const LwwMember *member, LwwItem *item)
+{
+    const LwwWrite *held = sim_lww_copy(item, member)->held;
+    const OrrId *shard = sim_roster_id(member->world->names, SIM_ROSTER_SHARD, item->shard);
+    bool is_cleanup =
+        held != NULL && held->is_delete && held->parent != NULL && !held->parent->is_delete &&
+        held->op == held->parent->op &&
+        !orr_slotmap_owns(sim_host_slotmap(host_of(member)), item->name.slot, shard);
+
+    return is_cleanup ? held->parent : held;
+}
+
 SimLwwFate
 sim_lww_fate(const SimWorld *world, size_t op)
 {
@@ -430,7 +444,7 @@ sim_lww_fate(const SimWorld *world, size_t op)
     LwwItem *item = sim_lww_is_used(world) ? sim_lww_item_of_call(world, call) : NULL;
     bool deletes = call->kind == SIM_DO_DEL || call->kind == SIM_DO_HDEL;
     const LwwMember *member = item != NULL ? next_member(world, item->shard, 0) : NULL;
-    const LwwWrite *held = member != NULL ? sim_lww_copy(item, member)->held : NULL;
+    const LwwWrite *held = member != NULL ? held_before_cleanup(member, item) : NULL;
     const LwwWrite *own = NULL;
 
     for (guint i = 0; item != NULL && i < item->writes->len; i++) {
