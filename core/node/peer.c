@@ -104,6 +104,21 @@ is_invited(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
     }
 }
 
+/* True if an operator has made this node a cluster of its own, as after CLUSTER RESET. */
+static bool
+has_added_slots_alone(const OrrNode *node)
+{
+    uint32_t configured = 0;
+
+    for (size_t i = 0; i < node->config.slot_range_count; i++) {
+        for (uint16_t at = node->config.slots[i].first; at <= node->config.slots[i].last;
+             at++) {
+            configured += orr_node_owns(node, at);
+        }
+    }
+    return orr_node_is_alone(node) && orr_node_self(node)->shard->slot_count > configured;
+}
+
 /* Returns true after a refusal. A node with seeds may have lost its disk, and then claims the
  * slots of its configuration file. A known member asks this node to follow it. */
 static bool
@@ -113,7 +128,7 @@ refuses_same_slots(OrrNode *node, const OrrAddress *from, const OrrMessage *mess
     char text[96];
     uint32_t slot = ORR_SLOT_COUNT;
 
-    if (node->config.seed_count == 0 &&
+    if ((node->config.seed_count == 0 || has_added_slots_alone(node)) &&
         orr_members_find(node->context.members, &message->sender) == NULL) {
         slot = orr_coverage_conflict(&node->context, &message->pulse);
     }
