@@ -236,8 +236,7 @@ orr_client_waits_for_rivals(OrrNode *node, const OrrCommandContext *context, uin
 {
     return orr_slot_set_has(&node->slots.added, number) &&
            !park(node, context,
-                 "TRYAGAIN The slot was added, and a node of another shard has not "
-                 "confirmed that. If it is gone, run CLUSTER FORGET");
+                 ORR_ERROR_MAP_UNCONFIRMED ". If it is gone, run CLUSTER FORGET");
 }
 
 /* This node has proposed to give up the slot or its shard. The result is as above. */

@@ -303,6 +303,23 @@ splits_a_move(OrrCommandContext *context, const GArray *claims)
     return false;
 }
 
+/* `redis-cli --cluster fix` deletes and adds a slot in one transaction. */
+static bool
+adds_slots_again(const OrrClient *client)
+{
+    bool adds = false;
+
+    for (guint i = 0; orr_transaction_is_running(client) && i < client->transaction->queue->len;
+         i++) {
+        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+
+        adds |= queued->arg_count > 2 && orr_word_is(queued->args[0], "cluster") &&
+                (orr_word_is(queued->args[1], "addslots") ||
+                 orr_word_is(queued->args[1], "addslotsrange"));
+    }
+    return adds;
+}
+
 /* True if the claims give up a slot that this shard has taken from an absent one and served;
  * the client is then told. That owner would keep its outdated keys, and serve them after
  * ADDSLOTS. */
@@ -312,8 +329,7 @@ awaits_old_owner(OrrCommandContext *context, const GArray *claims)
     const OrrNode *node = orr_command_node(context);
     char id[ORR_ID_HEX_SIZE + 1];
 
-    if (orr_transaction_is_running(orr_command_client(context)) ||
-        orr_imitates(&node->config.settings)) {
+    if (adds_slots_again(orr_command_client(context)) || orr_imitates(&node->config.settings)) {
         return false;
     }
     for (guint i = 0; i < claims->len; i++) {

@@ -347,6 +347,8 @@ orr_node_moves_reset(OrrNode *node, OrrEffects *out)
     }
     moves->called_off = (OrrSlotSet){0};
     orr_missed_end(&moves->search);
+    moves->guards = (OrrMoveGuards){0};
+    node->strays.dropped_until = 0;
 }
 
 void
@@ -590,7 +592,7 @@ orr_node_moves_wait(const OrrNode *node)
     const OrrMoves *moves = node->moves;
 
     return moves->stir || moves->number > 0 || moves->waits->len > 0 || moves->out->len > 0 ||
-           moves->in->len > 0 || moves->away->len > 0 ||
+           moves->in->len > 0 || moves->away->len > 0 || node->strays.dropped_until != 0 ||
            node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE;
 }
 

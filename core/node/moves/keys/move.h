@@ -151,6 +151,13 @@ typedef struct OrrMoveSearch {
     uint64_t void_groups; /* Any key of these groups may have been deleted. */
 } OrrMoveSearch;
 
+/* The table has this copy of the fields of OrrStrays that guard the return of a taken slot. */
+typedef struct OrrMoveGuards {
+    uint64_t assigned_groups;
+    uint64_t assigned_count; /* The groups were computed from this many slots. */
+    uint64_t dropped_until;
+} OrrMoveGuards;
+
 /* What a replica of this shard has acknowledged, in one life of it. */
 typedef struct OrrMate {
     OrrId id;
@@ -308,6 +315,7 @@ struct OrrMoves {
     /* These slots may still be open in the table of a replica that can be elected. */
     OrrSlotSet once_open;
     OrrMoveSearch search;
+    OrrMoveGuards guards;
     OrrSlotSet asked_unopened; /* These slots were not open when SETSLOT NODE asked for them. */
 };
 
@@ -553,7 +561,7 @@ bool orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
 bool orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range,
                                char id[ORR_ID_HEX_SIZE + 1]);
 /* True if the disk and the electable replicas have the deletes of the keys of taken slots. */
-bool orr_missed_has_safe_drops(OrrNode *node);
+bool orr_missed_has_safe_drops(const OrrNode *node);
 /* True if that shard may have keys of the slot from a move that this node does not know. */
 bool orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot);
 /* True if neither the slot nor its keys may go to `target` yet. */
@@ -568,6 +576,8 @@ void orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove 
 void orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                           OrrEffects *out);
 void orr_missed_end(OrrMoveSearch *search);
+/* The node takes over the guards of a table that it has just decoded. */
+void orr_missed_restore_guards(OrrNode *node);
 void orr_missed_settle(OrrNode *node, OrrEffects *out);
 
 /* move_waits.c */

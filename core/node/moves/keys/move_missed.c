@@ -86,15 +86,23 @@ awaits(const OrrNode *node, const OrrId *shard)
     return is_searching(node);
 }
 
+/* Returns NULL if no member of the shard can have data. */
+static const OrrMember *
+first_member(const OrrShard *shard)
+{
+    const OrrMember *mate = shard->mates;
+
+    while (mate != NULL && (!orr_member_counts(mate) || mate->role == ORR_ROLE_WITNESS)) {
+        mate = mate->next_mate;
+    }
+    return mate;
+}
+
 static bool
 is_silent(const OrrNode *node, const OrrShard *shard)
 {
-    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (orr_member_counts(mate) && mate->role != ORR_ROLE_WITNESS) {
-            return shard != orr_node_self(node)->shard && awaits(node, &shard->id);
-        }
-    }
-    return false;
+    return first_member(shard) != NULL && shard != orr_node_self(node)->shard &&
+           awaits(node, &shard->id);
 }
 
 /* A cache must be able to pass slots on while nodes are dead. */
@@ -108,16 +116,17 @@ find_silent(const OrrNode *node, bool counts_emptied, char id[ORR_ID_HEX_SIZE + 
         const OrrShard *shard = members->shards[i];
 
         if (is_silent(node, shard) &&
-            (counts_emptied || shard->slot_count > 0 || !orr_dead_is(node, &shard->id))) {
-            orr_id_format(orr_id_is_none(&shard->primary) ? &shard->mates->id : &shard->primary,
-                          id);
+            (counts_emptied || !orr_move_shard_has_ended(node, &shard->id))) {
+            const OrrMember *primary = orr_members_primary_of(members, shard);
+
+            orr_id_format(primary != NULL ? &primary->id : &first_member(shard)->id, id);
             return true;
         }
     }
     return false;
 }
 
-/* A dead shard without slots is as a rule the one whose slots an operator has assigned anew. */
+/* A shard without slots elects no new primary, and so may never answer. */
 bool
 orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
 {
@@ -127,8 +136,13 @@ orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
 bool
 orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range, char id[ORR_ID_HEX_SIZE + 1])
 {
-    return orr_slot_set_overlaps(&node->strays.assigned, range) &&
-           !orr_slot_set_overlaps(&node->slots.added, range) && find_silent(node, true, id);
+    for (uint32_t slot = range.first; slot <= range.last; slot++) {
+        if (orr_slot_set_has(&node->strays.assigned, slot) &&
+            !orr_slot_set_has(&node->slots.added, slot)) {
+            return find_silent(node, true, id);
+        }
+    }
+    return false;
 }
 
 bool
@@ -183,18 +197,14 @@ holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
 /* A slot may come back as soon as this shard has answered. Neither a power cut nor a failover
  * may then bring back the keys that it had before the slot was taken. */
 bool
-orr_missed_has_safe_drops(OrrNode *node)
+orr_missed_has_safe_drops(const OrrNode *node)
 {
     /* The offset may be of a history that this node has left since. */
     uint64_t until = MIN(node->strays.dropped_until, orr_copies_position(node));
 
-    if (until != 0 && node->era.kind->streams &&
-        !orr_node_is_safe(node, until,
-                          (OrrHolders){.disk = true, .all = ORR_MATES_ELECTABLE})) {
-        return false;
-    }
-    node->strays.dropped_until = 0;
-    return true;
+    return until == 0 || !node->era.kind->streams ||
+           orr_node_is_safe(node, until,
+                            (OrrHolders){.disk = true, .all = ORR_MATES_ELECTABLE});
 }
 
 void
@@ -318,6 +328,63 @@ begin(OrrNode *node)
     }
 }
 
+/* The guards for taken slots are in the table, so they outlast a restart and a failover. */
+
+static uint64_t
+groups_of(const OrrSlotSet *slots)
+{
+    uint64_t groups = 0;
+
+    for (uint16_t first = 0; first < ORR_SLOT_COUNT && slots->count > 0; first += GROUP_SLOTS) {
+        OrrSlotRange group = {first, (uint16_t)(first + GROUP_SLOTS - 1)};
+
+        groups |= orr_slot_set_overlaps(slots, group) ? group_of(first) : 0;
+    }
+    return groups;
+}
+
+void
+orr_missed_restore_guards(OrrNode *node)
+{
+    const OrrMoveGuards *stored = &node->moves->guards;
+    uint64_t unknown = stored->assigned_groups & ~groups_of(&node->strays.assigned);
+
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT && unknown != 0; slot++) {
+        if ((unknown & group_of(slot)) != 0) {
+            orr_slot_set_put(&node->strays.assigned, slot, true);
+        }
+    }
+    node->strays.dropped_until = stored->dropped_until;
+}
+
+static void
+update_guards(OrrNode *node, OrrEffects *out)
+{
+    OrrMoveGuards *stored = &node->moves->guards;
+    OrrStrays *strays = &node->strays;
+    uint64_t groups = stored->assigned_groups;
+
+    if (strays->assigned.count > 0 && !node->moves->search.is_running &&
+        node->role.unknown_moves == ORR_UNKNOWN_MOVES_NONE) {
+        strays->assigned = (OrrSlotSet){0};
+    }
+    if (node->moves->reign == 0) {
+        return;
+    }
+    if (strays->dropped_until != 0 && orr_node_leads(node) && orr_missed_has_safe_drops(node)) {
+        strays->dropped_until = 0;
+    }
+    if (strays->assigned.count == 0 || strays->assigned.count != stored->assigned_count) {
+        stored->assigned_count = strays->assigned.count;
+        groups = groups_of(&strays->assigned);
+    }
+    if (groups != stored->assigned_groups || strays->dropped_until != stored->dropped_until) {
+        stored->assigned_groups = groups;
+        stored->dropped_until = strays->dropped_until;
+        orr_open_changed(node, out);
+    }
+}
+
 void
 orr_missed_settle(OrrNode *node, OrrEffects *out)
 {
@@ -327,6 +394,7 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
     if (node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE && node->moves->reign > 0) {
         begin(node);
     }
+    update_guards(node, out);
     /* A replica that has caught up has the table of its primary. */
     if (node->moves->reign > 0 || node->context.in_sync_ns >= node->role.search_known_at) {
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
@@ -337,7 +405,6 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
         bool is_in_table = search->is_in_table;
 
         orr_missed_end(search);
-        node->strays.assigned = (OrrSlotSet){0};
         node->moves->stir = true;
         if (is_in_table) {
             orr_open_changed(node, out);

@@ -16,6 +16,9 @@
 #define CALLED_OFF 9u /* for a state; the version says whether the keys are left over */
 #define ABANDONED 11u /* for a state; the version says whether the move is outdated */
 #define SEARCH 12u    /* for a state; the version is OrrMoveSearch.groups */
+/* The versions of these two states are the fields of OrrMoveGuards. */
+#define ASSIGNED 14u
+#define DROPPED 15u
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -142,6 +145,12 @@ orr_open_encode(const OrrNode *node)
     if (moves->search.is_running) {
         orr_open_add_entry(bytes, 0, SEARCH, &ORR_ID_NONE, moves->search.groups);
     }
+    if (moves->guards.assigned_groups != 0) {
+        orr_open_add_entry(bytes, 0, ASSIGNED, &ORR_ID_NONE, moves->guards.assigned_groups);
+    }
+    if (moves->guards.dropped_until != 0) {
+        orr_open_add_entry(bytes, 0, DROPPED, &ORR_ID_NONE, moves->guards.dropped_until);
+    }
     orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
@@ -191,6 +200,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
     g_array_set_size(moves->abandoned, 0);
     moves->called_off = (OrrSlotSet){0};
     orr_missed_end(&moves->search);
+    moves->guards = (OrrMoveGuards){0};
     while (reader.rest.size > 0) {
         uint16_t slot = orr_take_u16(&reader);
         unsigned state = orr_take_u8(&reader);
@@ -218,8 +228,13 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
         } else if (state == SEARCH) {
             moves->search.is_running = true;
             moves->search.groups = moves->search.void_groups = version;
+        } else if (state == ASSIGNED) {
+            moves->guards.assigned_groups = version;
+        } else if (state == DROPPED) {
+            moves->guards.dropped_until = version;
         }
     }
+    orr_missed_restore_guards(node);
     return true;
 }
 
