@@ -212,7 +212,8 @@ is_cooling(const OrrRouter *self, const Node *node)
 }
 
 /* Nodes that may be asked: primaries of the map and seeds, those not just lost first, and of
- * these the ones with a connection. */
+ * these the ones with a connection. A node that had no map, as after a reset, is not preferred.
+ */
 static uint32_t
 rank_of(const OrrRouter *self, const Node *node)
 {
@@ -222,7 +223,7 @@ rank_of(const OrrRouter *self, const Node *node)
     if (is_cooling(self, node)) {
         return 1;
     }
-    return node->link == LINK_UP && node->flight.length == 0 ? 3 : 2;
+    return node->link == LINK_UP && node->flight.length == 0 && !node->lacks_map ? 3 : 2;
 }
 
 /* One of the best, by lot. Of those with a connection, only ones that owe no answer rank first:
@@ -447,7 +448,8 @@ orr_router_topology_answered(OrrRouter *self, Node *node, OrrBytes reply)
     if (self->refresh_node != node) {
         return;
     }
-    if (!known && !read_map(self, node, reply, fresh)) {
+    node->lacks_map = !known && !read_map(self, node, reply, fresh);
+    if (node->lacks_map) {
         orr_router_refresh_failed(self);
         return;
     }

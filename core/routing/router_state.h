@@ -115,6 +115,7 @@ struct Node {
     bool seed;
     bool dirty; /* in router.dirty */
     bool topology_wanted;
+    bool lacks_map;      /* Its last answer to CLUSTER SLOTS was empty, or an error. */
     OrrTime connect_ns;  /* CONNECTING: since */
     OrrTime retry_ns;    /* IDLE: not to be connected before */
     uint32_t held;       /* requests that count for it */
