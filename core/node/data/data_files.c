@@ -338,7 +338,8 @@ is_log_long(const OrrNode *node)
     size_t written = orr_log_size(node->data.log);
     size_t size = node->data.save.old_size + written - MIN(written, node->data.save.head_size);
 
-    return size > node->config.settings.log_rotate_size && size > orr_node_data_used(node);
+    return size > node->config.settings.log_rotate_size &&
+           size > orr_node_data_used(node) + node->data.save.head_size;
 }
 
 void
