@@ -60,6 +60,16 @@ is_unless_unsynced(const SimSentence *check)
     return choice->type == SIM_VALUE_CHOICE && choice->choice == 1;
 }
 
+static void
+explain_doubt(SimNumber *number)
+{
+    if (number->doubt > 0 && number->value == 0) {
+        g_snprintf(number->note, sizeof number->note,
+                   "%" G_GINT64_FORMAT " keys have no owner at the end, which could tell",
+                   number->doubt);
+    }
+}
+
 /* Keys without an owner at the end: whether they are lost shows when somebody serves them. */
 static void
 add_doubt(SimWorld *world, const SimFilter *filter, SimNumber *number)
@@ -75,11 +85,7 @@ add_doubt(SimWorld *world, const SimFilter *filter, SimNumber *number)
         number->doubt +=
             filter->kind == SIM_FILTER_NODES || sim_filter_passes(world, filter, &call);
     }
-    if (number->doubt > 0 && number->value == 0) {
-        g_snprintf(number->note, sizeof number->note,
-                   "%" G_GINT64_FORMAT " keys have no owner at the end, which could tell",
-                   number->doubt);
-    }
+    explain_doubt(number);
 }
 
 static SimNumber
@@ -314,6 +320,21 @@ keys_gone(SimWorld *world, const SimSentence *check)
     return number;
 }
 
+static SimNumber
+counted_twice(const SimWorld *world)
+{
+    const SimTally *tally = sim_judge_tally(world);
+    SimNumber number = sim_number_of((int64_t)tally->losses.counted_twice);
+
+    for (guint i = 0; i < tally->keys_unserved->len; i++) {
+        uint32_t key = g_array_index(tally->keys_unserved, uint32_t, i);
+
+        number.doubt += sim_history_counting(world->history, key) != SIM_COUNTING_NONE;
+    }
+    explain_doubt(&number);
+    return number;
+}
+
 SimNumber
 sim_check_measure_loss(SimWorld *world, const SimSentence *check, const SimPeriod *period)
 {
@@ -322,6 +343,8 @@ sim_check_measure_loss(SimWorld *world, const SimSentence *check, const SimPerio
         return writes_lost(world, check, period);
     case SIM_CHECK_LOST_IN_LEDGER:
         return lost_in_ledger(world, check);
+    case SIM_CHECK_COUNTED_TWICE:
+        return counted_twice(world);
     case SIM_CHECK_LEDGER_COUNT:
         return ledger_count(world);
     case SIM_CHECK_LOST_BETWEEN:

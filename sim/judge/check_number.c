@@ -447,8 +447,6 @@ measure_requests(SimWorld *world, const SimSentence *check, const SimPeriod *per
         return sim_check_staleness(world, check, period);
     case SIM_CHECK_UNAVAILABLE_TIME:
         return sim_check_unavailable_time(world, check, period);
-    case SIM_CHECK_COUNTED_TWICE:
-        return sim_number_of((int64_t)sim_judge_tally(world)->losses.counted_twice);
     case SIM_CHECK_FETCHES_REFUSED:
         return sim_check_fetches_refused(world, period);
     case SIM_CHECK_REFUSALS:
@@ -457,6 +455,7 @@ measure_requests(SimWorld *world, const SimSentence *check, const SimPeriod *per
         return sim_check_commands_refused(world, check, period);
     case SIM_CHECK_WRITES_LOST:
     case SIM_CHECK_LOST_IN_LEDGER:
+    case SIM_CHECK_COUNTED_TWICE:
     case SIM_CHECK_LEDGER_COUNT:
     case SIM_CHECK_LOST_BETWEEN:
     case SIM_CHECK_ACKNOWLEDGES_NOTHING:

@@ -40,11 +40,15 @@ sim_model_risk(const ModelWrite *write)
 }
 
 void
-sim_model_risk_all(SimModel *model)
+sim_model_risk_slots(SimModel *model, OrrSlotRange range)
 {
     for (guint i = 0; i < model->writes->len; i++) {
-        model_write_at(model->writes, i)->risk = MODEL_AT_RISK;
-        model_write_at(model->writes, i)->key->is_marked = true;
+        ModelWrite *write = model_write_at(model->writes, i);
+
+        if (write->key->slot >= range.first && write->key->slot <= range.last) {
+            write->risk = MODEL_AT_RISK;
+            write->key->is_marked = true;
+        }
     }
 }
 
@@ -191,9 +195,8 @@ is_moving_to(const SimWorld *world, uint16_t slot, const OrrId *shard)
     return false;
 }
 
-/* The node's data replaces all that any shard has written to its slots. */
-static void
-risk_own_slots(const ModelHost *host, const OrrId *shard)
+void
+sim_model_risk_shard(const ModelHost *host, const OrrId *shard)
 {
     const GPtrArray *writes = host->model->writes;
     const OrrSlotMap *map = sim_host_slotmap(host->host);
@@ -494,7 +497,7 @@ begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
         shard->usurped_ns = host->model->world->now_ns;
     }
     if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
-        risk_own_slots(host, &view->shard);
+        sim_model_risk_shard(host, &view->shard);
     } else if (!host->has_copy || (shard->leader == host->host->index && host->wiped_ns > 0)) {
         /* Its copy may be from a former primary that has not heard of the failover. */
         risk_unreplicated_writes(host, &view->shard);
@@ -549,7 +552,7 @@ follow_force(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
         host->is_forced &= view->role == ORR_ROLE_REPLICA &&
                            host->model->world->now_ns < host->forced_until_ns;
     } else if (host->is_forced && view->serving) {
-        risk_own_slots(host, &view->shard);
+        sim_model_risk_shard(host, &view->shard);
         host->is_forced = false;
     }
 }
@@ -578,7 +581,7 @@ sim_model_look(ModelHost *host)
     }
     sim_model_note_cache(host);
     if (!host->has_copy && view.merging && host->wiped_ns > 0 && !has_other_copy(host)) {
-        risk_own_slots(host, &view.shard); /* The shard may have run async before. */
+        sim_model_risk_shard(host, &view.shard); /* The shard may have run async before. */
     }
     host->has_copy |= has_copy_now(host, &view);
     host->is_blank &= !host->has_copy;
@@ -608,7 +611,7 @@ sim_model_look(ModelHost *host)
         /* A new primary replaces the others' data before it serves. */
         risk_last_writes(host, MODEL_IF_LISTED);
         if (host->is_forced && !host->has_copy) {
-            risk_own_slots(host, &view.shard);
+            sim_model_risk_shard(host, &view.shard);
         }
     }
     host->served_ns = view.serving ? host->model->world->now_ns : host->served_ns;

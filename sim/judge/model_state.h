@@ -410,8 +410,11 @@ void sim_model_forget_progress(ModelHost *host, OrrTime from_ns);
 SimDiskHarm sim_model_harm(ModelHost *host);
 /* The node has no copy of any data. */
 void sim_model_begin_anew(ModelHost *host);
-/* An operator has given up data: every write so far may be lost. */
-void sim_model_risk_all(SimModel *model);
+/* An operator has given up data: every write to these slots so far may be lost. */
+void sim_model_risk_slots(SimModel *model, OrrSlotRange range);
+/* The writes of the host's shard may be lost, and all that any shard has written to its slots.
+ */
+void sim_model_risk_shard(const ModelHost *host, const OrrId *shard);
 /* The host gets ADDSLOTS. The previous owner writes to the slot until it hears of the DELSLOTS.
  */
 void sim_model_note_added(const ModelHost *host, uint16_t slot);

@@ -3,6 +3,7 @@
 
 #include "operator.h"
 
+#include <orrery/keyspace.h>
 #include <orrery/slotmap.h>
 
 void
@@ -41,24 +42,51 @@ is_setslot_node(const OrrTapCommand *command)
 }
 
 static void
+risk_named_slots(SimModel *model, const OrrTapCommand *command)
+{
+    size_t step = g_str_has_suffix(command->name, "range") ? 2 : 1;
+
+    for (size_t i = 2; i + step <= command->arg_count; i += step) {
+        sim_model_risk_slots(model,
+                             (OrrSlotRange){sim_model_slot_named(command->args[i]),
+                                            sim_model_slot_named(command->args[i + step - 1])});
+    }
+}
+
+static void
 note_operator(ModelHost *host, const OrrTapCommand *command)
 {
-    static const char *const GIVE_UP[] = {"cluster|reset",       "cluster|delslots",
-                                          "cluster|flushslots",  "cluster|delslotsrange",
-                                          "cluster|forget-lost", NULL};
+    static const char *const GIVE_UP[] = {"cluster|flushslots", "cluster|forget-lost", NULL};
 
     for (size_t i = 2; i < command->arg_count && strcmp(command->name, "cluster|addslots") == 0;
          i++) {
         sim_model_note_added(host, sim_model_slot_named(command->args[i]));
     }
     if (is_one_of(command, GIVE_UP)) {
-        sim_model_risk_all(host->model);
+        sim_model_risk_slots(host->model, (OrrSlotRange){0, ORR_SLOT_COUNT - 1});
+    } else if (g_str_has_prefix(command->name, "cluster|delslots")) {
+        risk_named_slots(host->model, command);
     } else if (strcmp(command->name, "cluster|failover") == 0 && command->arg_count > 2) {
         host->is_forced = true;
         host->forced_until_ns =
             host->model->world->now_ns + 3 * host->host->config.settings.node_timeout_ns;
     } else if (is_setslot_node(command) && command->client >= SIM_OPERATOR_FIRST) {
         host->model->was_assigned[sim_model_slot_named(command->args[2])] = true;
+    }
+}
+
+/* RESET empties the node's map of slots, so the model looks before the command. */
+static void
+note_reset(ModelHost *host, const OrrTapCommand *command)
+{
+    if (strcmp(command->name, "cluster|reset") == 0) {
+        OrrNodeView view;
+
+        orr_node_view(host->host->node, sim_host_now(host->host).mono_ns, &view);
+        if (view.role != ORR_ROLE_PRIMARY ||
+            orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0) {
+            sim_model_risk_shard(host, &view.shard);
+        }
     }
 }
 
@@ -196,6 +224,7 @@ on_before(void *context, const OrrTapCommand *command)
 
     run->count = 0;
     note_free_slot(host, command);
+    note_reset(host, command);
     sim_model_warm_before(host, command);
     if (sim_model_is_flush(command)) {
         sim_model_flush_before(host, command);

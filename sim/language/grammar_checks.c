@@ -140,7 +140,8 @@ const SimRow sim_grammar_checks[] = {
      "The state in CLUSTER INFO, on all live nodes or on those given",
      "cluster state is fail in view of n3", STATE | VIEW, NULL},
     {SIM_CHECK_REPLICAS_CONVERGE, C, "[all] replicas [of <of:shard>] converge",
-     "Live replicas hold the same keys in the same versions as their primary",
+     "Replicas that are neither down nor paused hold the same keys in the same versions as "
+     "their primary",
      "replicas converge", STATE, NULL},
     {SIM_CHECK_REQUESTS_SUCCEED, C, "all requests [of <of:target>] succeed",
      "Every operation that clients (or these) begin in this period succeeds",

@@ -542,7 +542,7 @@ judge_key(Judge *judge, uint32_t key, SimFinal final)
     if (final.corrupt ||
         (final.present && final.number >= key_at(judge->history, key)->next_number)) {
         judge->verdict.keys_corrupt++;
-        return;
+        final.number = 0; /* The value is the result of no write, so all of them are lost. */
     }
     OrrTime expires_ns = sim_history_expiry(judge->history, key);
 
