@@ -454,6 +454,47 @@ has_failed_primary(const OrrNode *node)
     return false;
 }
 
+/* A shard without slots and a running primary holds up no move (move_missed.c). It may still
+ * have old keys of slots that were taken from it. */
+static bool
+has_absent_empty_shard(const OrrMembers *members)
+{
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->shard->slot_count == 0 && member->shard->epoch > 0 &&
+            member->shard != members->self->shard && orr_member_counts(member) &&
+            member->role != ORR_ROLE_WITNESS) {
+            const OrrMember *primary = orr_members_primary_of(members, member->shard);
+
+            if (primary == NULL || primary->state == ORR_MEMBER_FAILED) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The giver of a slot may have taken it from such a shard, so its guard passes to this one. */
+static void
+inherit_guard(OrrNode *node, const OrrSlotsRecord *claim)
+{
+    uint32_t cursor = claim->range.first;
+    OrrSlotsRecord part;
+
+    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
+           ORR_OK) {
+        if (part.version != 0 && !orr_id_equal(&part.shard, &claim->shard) &&
+            orr_claim_beats(claim, &part.shard, part.version) &&
+            has_absent_empty_shard(node->context.members)) {
+            if (node->strays.assigned.count == 0) {
+                orr_node_note_assignment(node);
+            }
+            orr_slot_set_add_range(&node->strays.assigned, part.range);
+        }
+    }
+}
+
 void
 orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
 {
@@ -472,9 +513,11 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
         empty_gained_slots(node, claim, out);
     } else if (is_own && assigns_anew(node, claim, !orr_node_may_lose_data(node))) {
         orr_node_note_assignment(node);
-        if (has_failed_primary(node)) {
+        if (has_failed_primary(node) || has_absent_empty_shard(node->context.members)) {
             orr_slot_set_add_range(&node->strays.assigned, claim->range);
         }
+    } else if (is_own && node->era.kind->streams && !orr_node_may_lose_data(node)) {
+        inherit_guard(node, claim);
     }
     sync_drops(node, written, out);
 }
