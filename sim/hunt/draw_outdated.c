@@ -73,24 +73,50 @@ static void
 choose_next_owner(SimDraw *draw)
 {
     unsigned count = draw->cluster->shard_count;
-    unsigned source = sim_templates_chance(&draw->templates, 60) ? draw->away : draw->home;
+    unsigned source = draw->home;
 
     set_ends(draw, source,
              (source + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) % count);
 }
 
+/* The owner of only the busy slots loses all of them, and one may then move to a third shard.
+ The result is the last owner. */
+static unsigned
+draw_full_seizure(Timeline *self, unsigned first_owner, unsigned taker, unsigned at_ms,
+                  unsigned until_ms)
+{
+    SimDraw *draw = self->draw;
+    unsigned third = sim_templates_below(&draw->templates, draw->cluster->shard_count);
+
+    for (unsigned slot = draw->busy.first; slot <= draw->busy.last; slot++) {
+        g_autofree char *text =
+            g_strdup_printf("admin {target} CLUSTER SETSLOT %u NODE {target}", slot);
+        SimHuntRow rows[2] = {sim_hunt_seizures[0]};
+
+        rows[0].text = text;
+        set_ends(draw, first_owner, taker);
+        draw_from(self, rows, "{member}", at_ms, 0);
+    }
+    if (third == first_owner || third == taker) {
+        return taker;
+    }
+    set_ends(draw, taker, third);
+    draw_from(self, sim_hunt_returns, "{member}", (at_ms + until_ms) / 2, 0);
+    return third;
+}
+
 /* The slot goes back to its first owner around `back_ms`, when the absence of that one ends. */
 static void
-draw_return(Timeline *self, unsigned back_ms)
+draw_return(Timeline *self, unsigned first_owner, unsigned taker, unsigned back_ms)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
     unsigned at_ms = back_ms - sim_draw_between_ms(draw, 0, 200);
 
-    sim_draw_swap_ends(draw);
     for (unsigned i = sim_templates_number(templates, "{3|5|8}"); i > 0; i--) {
         unsigned kind = sim_templates_below(templates, 10);
 
+        set_ends(draw, taker, first_owner); /* Each drawn move may swap them. */
         sim_draw_aim_at(draw, sim_templates_chance(templates, at_ms < back_ms ? 70 : 20)
                                   ? draw->home
                                   : draw->away);
@@ -119,6 +145,8 @@ sim_draw_reassignments(Timeline *self)
     unsigned cut_ms = 3 * FIRST_MS;
     unsigned lasts_ms = sim_draw_between_ms(draw, 500, 1500);
     unsigned at_ms = cut_ms + sim_draw_between_ms(draw, 50, 300);
+    unsigned first_owner = draw->home;
+    unsigned taker = draw->away;
     bool returns = sim_templates_chance(templates, 50);
 
     sim_draw_aim_at(draw, draw->home);
@@ -130,8 +158,11 @@ sim_draw_reassignments(Timeline *self)
     draw_from(self, sim_hunt_absences, "{shard {shard}|shard {shard}|shard {shard}|{member}}",
               cut_ms, lasts_ms);
     draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
+    if ((draw->traits & HUNT_THIN_SHARD) != 0 && sim_templates_chance(templates, 70)) {
+        taker = draw_full_seizure(self, first_owner, taker, at_ms, cut_ms + lasts_ms);
+    }
     if (returns) {
-        draw_return(self, cut_ms + lasts_ms);
+        draw_return(self, first_owner, taker, cut_ms + lasts_ms);
     }
     for (unsigned i = returns ? 0 : sim_templates_number(templates, "{0|1|2|4|6}"); i > 0;
          i--) {

@@ -232,7 +232,7 @@ sim_draw_thin_shard(SimDraw *self)
     bool is_empty = choice == 0;
     const SimShardSpec *thin = &cluster->shards[is_empty ? self->away : self->home];
 
-    if (count < 2 || choice > 1) {
+    if (count < 2 || choice > (self->size == SIM_HUNT_REASSIGN ? 3u : 1u)) {
         return;
     }
     for (unsigned i = 0; i < count; i++) {
