@@ -151,7 +151,6 @@ static const Part parts[] = {
      .waits = orr_node_moves_wait,
      .rest_deadline = orr_node_moves_deadline},
     {.free = orr_ranges_free,
-     .reset = orr_ranges_reset,
      .settle = orr_ranges_settle,
      .waits = orr_ranges_wait,
      .rest_deadline = orr_ranges_deadline},

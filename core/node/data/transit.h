@@ -23,6 +23,8 @@ typedef struct OrrTransit {
     unsigned (*of_slot)(const OrrNode *node, uint16_t slot);
     /* The claim is about to be applied. */
     void (*on_claim)(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
+    /* The node forgets the moves of the shard that it is about to leave. */
+    void (*leave_shard)(OrrNode *node, OrrEffects *out);
     /* The keys of these slots of other shards stay until an operator decides about them. */
     void (*keep_strays)(OrrNode *node, const OrrSlotSet *slots, OrrEffects *out);
     /* True if a move of ranges with that shard decides what becomes of the slot and its keys. A

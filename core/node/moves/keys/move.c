@@ -56,6 +56,36 @@ on_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     }
 }
 
+/* The table belongs to the shard, and a primary that has never had one does not replace it. The
+ * gifts stay, because they are facts about the slot map. */
+static void
+leave_shard(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+    bool was_in_batch = moves->in_batch;
+
+    moves->in_batch = true; /* The caller stores the table together with the new shard. */
+    orr_out_drop_all(node);
+    orr_in_drop_all(node);
+    orr_away_drop_all(node);
+    orr_ranges_reset(node, out);
+    g_ptr_array_set_size(moves->dead, 0);
+    g_array_set_size(moves->abandoned, 0);
+    while (moves->open->len > 0) {
+        orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
+    }
+    moves->called_off = node->strays.assigned = (OrrSlotSet){0};
+    orr_missed_end(&moves->search);
+    moves->guards = (OrrMoveGuards){0};
+    moves->epoch = node->strays.dropped_until = 0;
+    moves->in_batch = was_in_batch;
+    if (moves->number > 0) {
+        g_autoptr(GByteArray) table = orr_open_encode(node);
+
+        orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
+    }
+}
+
 static void
 keep_strays(OrrNode *node, const OrrSlotSet *slots, OrrEffects *out)
 {
@@ -106,6 +136,7 @@ orr_node_moves_begin(OrrNode *node)
     node->transit.of_slot = of_slot;
     node->transit.on_claim = on_claim;
     node->transit.keep_strays = keep_strays;
+    node->transit.leave_shard = leave_shard;
 }
 
 void
@@ -334,21 +365,8 @@ orr_node_moves_flush(OrrNode *node, OrrEffects *out)
 void
 orr_node_moves_reset(OrrNode *node, OrrEffects *out)
 {
-    OrrMoves *moves = node->moves;
-
-    orr_out_drop_all(node);
-    orr_in_drop_all(node);
-    orr_away_drop_all(node);
-    g_ptr_array_set_size(moves->dead, 0);
-    g_array_set_size(moves->abandoned, 0);
-    g_array_set_size(moves->gifts, 0);
-    while (moves->open->len > 0) {
-        orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
-    }
-    moves->called_off = (OrrSlotSet){0};
-    orr_missed_end(&moves->search);
-    moves->guards = (OrrMoveGuards){0};
-    node->strays.dropped_until = 0;
+    g_array_set_size(node->moves->gifts, 0);
+    leave_shard(node, out);
 }
 
 void
