@@ -199,8 +199,17 @@ confirm(const OrrLww *self, Peer *peer)
     if (peer->pending_at != ORR_NEVER && orr_marks_cover(self->seen, peer->pending)) {
         orr_marks_copy(peer->confirmed, peer->pending);
         peer->confirmed_ms = peer->pending_ms;
+        peer->confirmed_at = peer->pending_at;
         peer->pending_at = ORR_NEVER;
     }
+}
+
+bool
+orr_lww_has_writes_of(const OrrLww *lww, const OrrId *member, OrrTime until_ns)
+{
+    const Peer *peer = orr_lww_find_peer(lww, member);
+
+    return peer != NULL && peer->confirmed_at > until_ns;
 }
 
 /* `stable` falls back when a member joins or returns; the floor never does. */

@@ -12,6 +12,8 @@
 void orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers);
 /* The member owns and continues the `other` list. The caller frees the returned one. */
 OrrConflicts *orr_lww_swap_conflicts(OrrLww *lww, OrrConflicts *other);
+/* True if this member has all writes that `member` has named in a heartbeat after that time. */
+bool orr_lww_has_writes_of(const OrrLww *lww, const OrrId *member, OrrTime until_ns);
 /* As orr_lww_free(), but the caller frees the store. */
 OrrKeyspace *orr_lww_free_but_store(OrrLww *lww);
 

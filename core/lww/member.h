@@ -107,6 +107,7 @@ typedef struct Peer {
     int64_t pending_ms; /* by its wall clock */
     Marks *confirmed;
     int64_t confirmed_ms;
+    OrrTime confirmed_at; /* The heartbeat with `confirmed` arrived then. */
     /* It may have made its operations up to here while it lacked a delete that is dropped here.
      * So their values are out of date, and a comparison replaces them. */
     Mark stale_until;

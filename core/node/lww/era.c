@@ -393,6 +393,9 @@ find_obstacle(OrrNode *node, bool moves_keys)
     if (!may_convert(node) || orr_keyspace_coming(node->keyspace) > 0) {
         return "the data files are being written";
     }
+    if (node->lww.machine == NULL && node->strays.assigned.count > 0) {
+        return "an absent shard may have old keys of these slots";
+    }
     if ((moves_keys && node->lww.machine == NULL) || node->transit.holds != NULL) {
         return "slots are moving";
     }

@@ -110,6 +110,12 @@ handed_to(const OrrNode *node, const OrrId *member)
     return ORR_SHARING_UNDER_WAY;
 }
 
+static bool
+has_writes_of(const OrrNode *node, const OrrId *member, OrrTime until_ns)
+{
+    return orr_lww_has_writes_of(node->lww.machine, member, until_ns);
+}
+
 /* A member that is cut off keeps accepting writes to the slots that it knows. */
 static bool
 reaches_writers(const OrrNode *node, OrrReply *reply)
@@ -308,6 +314,7 @@ const OrrEraKind orr_era_lww = {
     .begin_leave = begin_leave,
     .stop_writes = orr_era_stop_writes,
     .handed_to = handed_to,
+    .has_writes_of = has_writes_of,
     .reaches_writers = reaches_writers,
     .summarize = summarize,
     .list_missing = orr_era_list_missing,
