@@ -298,6 +298,24 @@ may_go_away(OrrCommandContext *context, const OrrMigrate *wish)
     return true;
 }
 
+/* CLUSTER GETKEYSINSLOT names expired keys, so a tool would ask for them until the next sweep.
+ */
+static void
+delete_expired(OrrNode *node, const OrrMigrate *wish)
+{
+    for (size_t i = 0; i < wish->key_count && orr_node_may_write(node); i++) {
+        uint16_t slot = orr_slot_of_key(wish->keys[i]);
+
+        if ((node->transit.of_slot(node, slot) & ORR_TRANSIT_LEAVES) != 0 &&
+            !orr_node_is_unchecked(node, slot) &&
+            !orr_keyspace_is_hidden(node->keyspace, slot) &&
+            !orr_node_is_frozen(node, slot, wish->keys[i]) &&
+            !orr_node_is_staged(node, slot, wish->keys[i])) {
+            orr_node_expire_key(node, slot, wish->keys[i]);
+        }
+    }
+}
+
 static void
 run_migrate(OrrCommandContext *context)
 {
@@ -310,6 +328,7 @@ run_migrate(OrrCommandContext *context)
         return;
     }
     if (wish.key_count == 0 || !has_any(context, &wish)) {
+        delete_expired(orr_command_node(context), &wish);
         orr_reply_simple(context->reply, "NOKEY");
         return;
     }

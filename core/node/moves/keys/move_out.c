@@ -490,6 +490,15 @@ go_on(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     }
 }
 
+/* A replaced primary has dropped the transfer, and its link is still up. */
+static bool
+has_new_target(const OrrNode *node, const OrrTransfer *transfer)
+{
+    const OrrMember *primary = orr_move_primary(node, &transfer->shard);
+
+    return primary != NULL && orr_address_compare(&primary->address, &transfer->to) != 0;
+}
+
 static void
 look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 {
@@ -503,6 +512,8 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     case ORR_TRANSFER_SENT:
         if (now_ns >= transfer->until) {
             give_up(node, transfer, ORR_ERROR_MIGRATE_IO, out);
+        } else if (has_new_target(node, transfer)) {
+            interrupt(node, transfer, out);
         }
         break;
     case ORR_TRANSFER_STORED:
