@@ -444,7 +444,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     if (pulse->log.id != 0 && node->consensus != NULL) {
         node->coordinator->receive(node, peer, message, out);
     }
-    orr_node_hear_of_data(node, pulse->held, out);
+    orr_node_hear_of_data(node, pulse, out);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message,
                           pulse->reserves_epoch != 0
                               ? orr_node_after_epoch(node, pulse->current_epoch, out)

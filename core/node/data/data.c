@@ -203,6 +203,7 @@ forget_data(OrrNode *node)
     if (node->era.change != NULL) {
         node->era.change->forget(node);
     }
+    orr_node_leave_loss_behind(node);
     orr_node_empty_keyspace(node);
 }
 

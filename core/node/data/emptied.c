@@ -28,10 +28,16 @@ set_held(OrrNode *node, uint64_t held, OrrEffects *out)
 }
 
 void
-orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out)
+orr_node_hear_of_data(OrrNode *node, const OrrPulse *pulse, OrrEffects *out)
 {
     const OrrSettings *settings = &node->config.settings;
+    uint64_t held = pulse->held;
 
+    /* A sender with another list of members may speak of this node's former shard. */
+    if (node->emptied.has_left_shard && held > HELD_UNKNOWN &&
+        pulse->members_digest != orr_members_digest(node->context.members)) {
+        held = HELD_UNKNOWN;
+    }
     if (held <= MAX(node->emptied.held, node->emptied.acknowledged) ||
         node->context.offset != 0) {
         return;
@@ -42,6 +48,16 @@ orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out)
     }
     if (!orr_node_may_lose_data(node) && !ORR_NAIVE(settings, EMPTY_IN_SILENCE)) {
         set_held(node, held, out);
+    }
+}
+
+void
+orr_node_leave_loss_behind(OrrNode *node)
+{
+    node->emptied.has_left_shard = true;
+    if (node->emptied.held > HELD_UNKNOWN) {
+        node->emptied.held = HELD_UNKNOWN;
+        orr_persist_held(node->persist, HELD_UNKNOWN);
     }
 }
 

@@ -8,6 +8,7 @@ typedef struct OrrEmptied {
     uint64_t held; /* how far its shard's data went that nobody has; 0: nothing is lost */
     uint64_t acknowledged; /* The members go on telling this amount until the first write. */
     bool told;
+    bool has_left_shard; /* This process has been in another shard. */
     bool has_heard;      /* This process was empty when it heard that its shard had data. */
     bool has_short_log;  /* This process has found less of its log than the last one had synced.
                           */
@@ -17,7 +18,9 @@ typedef struct OrrEmptied {
 } OrrEmptied;
 
 /* A member says how far the data of this node's shard went. */
-void orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out);
+void orr_node_hear_of_data(OrrNode *node, const OrrPulse *pulse, OrrEffects *out);
+/* The node leaves its shard, and must not report that shard's loss for the next one. */
+void orr_node_leave_loss_behind(OrrNode *node);
 /* The node has booted without a log. The boot's write stores that. */
 void orr_node_note_missing_files(OrrNode *node);
 void orr_node_warn_of_loss(OrrNode *node, OrrEffects *out);
