@@ -22,6 +22,7 @@ timeline:
   - 4s: admin n2 CLUSTER SETSLOT 3300 NODE n2
   - 6.5s: expect n2 answers DEL b -> 0
   - 7s: expect n2 answers CLUSTER DELSLOTS 3300 -> TRYAGAIN
+  - 7.2s: expect n2 answers MULTI, CLUSTER DELSLOTS 3300, CLUSTER ADDSLOTS 1, EXEC -> *TRYAGAIN*
   - 10s: expect n2 answers CLUSTER DELSLOTS 3300 -> OK
   - 11s: expect n1 answers CLUSTER ADDSLOTS 3300 -> OK
   - 12s: expect n1 answers EXISTS b -> 0

@@ -303,21 +303,26 @@ splits_a_move(OrrCommandContext *context, const GArray *claims)
     return false;
 }
 
-/* `redis-cli --cluster fix` deletes and adds a slot in one transaction. */
+/* `redis-cli --cluster fix` deletes one slot, and adds it with the next command of the same
+ * transaction. */
 static bool
-adds_slots_again(const OrrClient *client)
+adds_slot_again(OrrCommandContext *context)
 {
-    bool adds = false;
+    const OrrClient *client = orr_command_client(context);
 
-    for (guint i = 0; orr_transaction_is_running(client) && i < client->transaction->queue->len;
+    for (guint i = 1; orr_transaction_is_running(client) && i < client->transaction->queue->len;
          i++) {
-        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i - 1);
+        const OrrQueued *next = g_ptr_array_index(client->transaction->queue, i);
 
-        adds |= queued->arg_count > 2 && orr_word_is(queued->args[0], "cluster") &&
-                (orr_word_is(queued->args[1], "addslots") ||
-                 orr_word_is(queued->args[1], "addslotsrange"));
+        if (queued->args == context->args) {
+            return queued->arg_count == 3 && next->arg_count == 3 &&
+                   orr_word_is(next->args[0], "cluster") &&
+                   orr_word_is(next->args[1], "addslots") &&
+                   orr_bytes_equal(queued->args[2], next->args[2]);
+        }
     }
-    return adds;
+    return false;
 }
 
 /* True if the claims give up a slot that this shard has taken from an absent one and served;
@@ -329,7 +334,7 @@ awaits_old_owner(OrrCommandContext *context, const GArray *claims)
     const OrrNode *node = orr_command_node(context);
     char id[ORR_ID_HEX_SIZE + 1];
 
-    if (adds_slots_again(orr_command_client(context)) || orr_imitates(&node->config.settings)) {
+    if (adds_slot_again(context) || orr_imitates(&node->config.settings)) {
         return false;
     }
     for (guint i = 0; i < claims->len; i++) {
