@@ -94,21 +94,21 @@ bool
 orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessage *request,
                             OrrEffects *out)
 {
-    /* A successor that has never had a table sends an empty one. The old primary may have
-     * opened a slot behind a cut, and would do so again when it is elected. */
-    if (node->moves->reign > 0 && node->moves->number == 0 && peer->shard->since > 1 &&
-        peer->shard == orr_node_self(node)->shard &&
-        orr_replication_would_send(node->replication, request)) {
-        send_table(node, peer, out);
-    }
-    if (node->moves->reign == 0 || peer->shard != orr_node_self(node)->shard ||
-        orr_node_may_lose_data(node) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD) ||
-        find_mate(node->moves, peer)->known >= table_of_data(node) ||
+    OrrMoves *moves = node->moves;
+    uint64_t known;
+
+    if (moves->reign == 0 || peer->shard != orr_node_self(node)->shard ||
+        ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD) ||
         !orr_replication_would_send(node->replication, request)) {
         return false;
     }
-    send_table(node, peer, out);
-    return true;
+    known = find_mate(moves, peer)->known;
+    /* The table goes before the data, even an empty one. The peer may have a slot open that is
+     * long closed, and would open it again when it is elected. */
+    if (moves->number == 0 ? peer->shard->since > 1 : known < moves->number) {
+        send_table(node, peer, out);
+    }
+    return known < table_of_data(node) && !orr_node_may_lose_data(node);
 }
 
 /* Sends the table to whoever does not know it; sets when to do so again. */
