@@ -187,7 +187,8 @@ const SimRow sim_grammar_commands[] = {
      "fleet resumes. Only the data model knows of these writes; checks of single keys do not",
      "warm kv with 1000 keys at 500/s", 0, NULL},
     {SIM_COMMAND_MIGRATE, C, "migrate slots <slot:slots> from <who:target> to <whom:target>",
-     "An operator's tool moves slots with their keys between the shards of two nodes, step by "
+     "An operator's tool moves slots with their keys between the shards in which two nodes "
+     "began, step by "
      "step as `orrery rebalance --method keys`. If a step fails, it starts again with that "
      "slot. "
      "With `for` the tool is killed after that time",

@@ -185,8 +185,10 @@ orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     const OrrShard *shard = orr_node_self(node)->shard;
     OrrMoves *moves = node->moves;
 
+    /* A replica takes the data of a later epoch before it hears of that epoch, and so the
+     * table. */
     if (orr_node_is_primary(node) || !orr_id_equal(&shard->primary, &peer->id) ||
-        move->epoch != shard->epoch || orr_ranges_await_map(node, move->body)) {
+        move->epoch < shard->epoch || orr_ranges_await_map(node, move->body)) {
         return;
     }
     if (move->epoch != moves->epoch) {
