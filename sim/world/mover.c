@@ -199,8 +199,13 @@ make_machine(SimWorld *world, SimMover *mover)
     if (is_locked(world, mover)) {
         return false;
     }
-    order.was_open =
-        orr_slotmap_get(sim_host_slotmap(source), order.slot).state != ORR_SLOT_STABLE;
+    OrrSlotView view = orr_slotmap_get(sim_host_slotmap(source), order.slot);
+    uint32_t peer = sim_roster_index(world->names, SIM_ROSTER_SHARD, &view.peer);
+    bool is_other_move = view.state == ORR_SLOT_IMPORTING &&
+                         orr_id_equal(&view.peer, &view.shard) &&
+                         peer != mover->shards[SIM_SIDE_TARGET];
+
+    order.was_open = view.state != ORR_SLOT_STABLE && !is_other_move;
     mover->machine = sim_slot_move_new(&order, add_command, mover);
     return true;
 }

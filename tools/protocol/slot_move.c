@@ -419,6 +419,9 @@ on_error(SimSlotMove *self)
         self->at = 0;
         compare(self);
     } else {
+        /* STABLE at a source that never had the slot could close the import of another move. */
+        self->opened &= self->again || self->rechecks > 0 || self->claimed ||
+                        !says(self, OPEN_SOURCE, "not the owner");
         fail_round(self);
     }
 }
