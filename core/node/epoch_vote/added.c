@@ -87,6 +87,13 @@ has_dead_lww_member(const OrrNode *node, const OrrId *shard_id)
     return false;
 }
 
+/* A dead owner may itself have taken the slot from an lww shard, and still have held it. */
+static bool
+may_be_held_by(const OrrNode *node, const OrrId *owner)
+{
+    return node->context.misses_lww && orr_node_shard_is_dead(node, owner);
+}
+
 static bool
 is_served_by_primary(const OrrNode *node)
 {
@@ -118,7 +125,8 @@ may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_dou
     if (node->era.kind->merges) {
         return orr_ranges_of_slot(node, slot) == NULL;
     }
-    return orr_id_is_none(owner) || is_doubtful || has_dead_lww_member(node, owner);
+    return orr_id_is_none(owner) || is_doubtful || has_dead_lww_member(node, owner) ||
+           may_be_held_by(node, owner);
 }
 
 static void
