@@ -314,14 +314,24 @@ add_slots(const OrrNode *node, OrrSlotRange range, Batch *batch)
     }
 }
 
-/* True if all members have left the shard. The first retries cover a list that is incomplete.
- */
-static bool
-is_dissolved(const OrrNode *node, const OrrId *id, uint32_t failures)
+/* Returns why the target will get no primary without an operator, or NULL. A shard without
+ * slots holds no election. */
+static const char *
+permanent_failure(const OrrNode *node, const OrrId *target)
 {
-    const OrrShard *shard = orr_members_shard(node->context.members, id);
+    const OrrShard *shard = orr_members_shard(node->context.members, target);
 
-    return failures >= BACK_OFF_DOUBLINGS && shard != NULL && shard->mates == NULL;
+    if (shard == NULL || orr_members_primary_of(node->context.members, shard) != NULL) {
+        return NULL;
+    }
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (orr_member_counts(mate)) {
+            return shard->slot_count == 0 ? "The target's primary has left; run CLUSTER "
+                                            "FAILOVER FORCE on a replica"
+                                          : NULL;
+        }
+    }
+    return "The target has no members left";
 }
 
 static void
@@ -345,9 +355,12 @@ begin_move(OrrNode *node, uint32_t slots)
     order.slots = (const OrrSlotRange *)(void *)ranges->data;
     order.range_count = ranges->len;
     if (ranges->len == 0 || !orr_ranges_start(node, &order, &self->move, &refusal)) {
-        if (is_dissolved(node, &order.shard, progress->rows[self->target].failures)) {
-            refusal =
-                (OrrRangeRefusal){ORR_RANGE_UNSUPPORTED, "The target has no members left"};
+        const char *reason = permanent_failure(node, &order.shard);
+
+        /* The first retries allow for a list of members that is still incomplete. */
+        if (reason != NULL && progress->rows[self->target].failures >= BACK_OFF_DOUBLINGS) {
+            refusal.failure = ORR_RANGE_UNSUPPORTED;
+            g_strlcpy(refusal.message, reason, sizeof refusal.message);
         }
         fail(node, refusal.failure, refusal.message);
         orr_rebalance_wake(node, node->now.mono_ns + LOOK_NS);
