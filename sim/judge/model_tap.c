@@ -56,14 +56,15 @@ risk_named_slots(SimModel *model, const OrrTapCommand *command)
 static void
 note_operator(ModelHost *host, const OrrTapCommand *command)
 {
-    static const char *const GIVE_UP[] = {"cluster|flushslots", "cluster|forget-lost", NULL};
-
     for (size_t i = 2; i < command->arg_count && strcmp(command->name, "cluster|addslots") == 0;
          i++) {
         sim_model_note_added(host, sim_model_slot_named(command->args[i]));
     }
-    if (is_one_of(command, GIVE_UP)) {
+    if (strcmp(command->name, "cluster|forget-lost") == 0) {
         sim_model_risk_slots(host->model, (OrrSlotRange){0, ORR_SLOT_COUNT - 1});
+    } else if (strcmp(command->name, "cluster|flushslots") == 0 &&
+               host->host->view.role == ORR_ROLE_PRIMARY) {
+        sim_model_risk_shard(host, &host->host->view.shard);
     } else if (g_str_has_prefix(command->name, "cluster|delslots")) {
         risk_named_slots(host->model, command);
     } else if (strcmp(command->name, "cluster|failover") == 0 && command->arg_count > 2) {
@@ -75,18 +76,25 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
     }
 }
 
-/* RESET empties the node's map of slots, so the model looks before the command. */
+/* RESET empties the node's map of slots, so the model looks before the command. A replica loses
+ * only its own copy. */
 static void
 note_reset(ModelHost *host, const OrrTapCommand *command)
 {
-    if (strcmp(command->name, "cluster|reset") == 0) {
-        OrrNodeView view;
+    OrrNodeView view;
 
-        orr_node_view(host->host->node, sim_host_now(host->host).mono_ns, &view);
-        if (view.role != ORR_ROLE_PRIMARY ||
-            orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0) {
+    if (strcmp(command->name, "cluster|reset") != 0) {
+        return;
+    }
+    orr_node_view(host->host->node, sim_host_now(host->host).mono_ns, &view);
+    if (view.role == ORR_ROLE_PRIMARY) {
+        if (orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0) {
             sim_model_risk_shard(host, &view.shard);
         }
+    } else {
+        sim_model_note_slots(host);
+        sim_model_note_mates(host);
+        sim_model_note_lost_copy(host, true);
     }
 }
 
