@@ -45,6 +45,23 @@ note_return(const ModelHost *host, uint32_t index, bool is_complete)
     sim_model_drop_bases(host);
 }
 
+void
+sim_model_note_unheard_returns(const ModelHost *primary)
+{
+    const SimWorld *world = primary->model->world;
+    OrrMemberView member;
+
+    for (size_t i = 0; sim_host_member(primary->host, i, &member) == ORR_OK; i++) {
+        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
+        ModelHost *other = index < world->host_count ? &primary->model->hosts[index] : NULL;
+
+        if (other != NULL && other->shard == primary->shard && other->runs_lww &&
+            member.state == ORR_MEMBER_FORGOTTEN) {
+            other->returned_behind = true;
+        }
+    }
+}
+
 /* A node has crashed before it stored a FORGET that no other node has heard of. */
 static void
 note_lost_forget(const ModelHost *host)

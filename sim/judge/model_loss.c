@@ -477,6 +477,9 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
     host->runs_lww = orr_node_lww(host->host->node) != NULL;
     host->returned_behind &= ran_lww;
     host->lww_since_ns = ran_lww ? host->lww_since_ns : host->model->world->now_ns;
+    if (ran_lww && !host->runs_lww && view->role == ORR_ROLE_PRIMARY) {
+        sim_model_note_unheard_returns(host);
+    }
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         shard->leader != host->host->index) {
         host->marked = 0; /* Its election may have marked them as writes to be listed. */
@@ -627,7 +630,7 @@ sim_model_is_left_behind(const ModelHost *host)
            (node != NULL ? orr_node_lww(node) != NULL : host->runs_lww) &&
            host->shard != SIM_NONE &&
            sim_model_shard(host->model, host->shard)->async_ns >
-               MAX(host->forgotten_ns, host->lww_since_ns);
+               MAX(host->returned_behind ? 0 : host->forgotten_ns, host->lww_since_ns);
 }
 
 /* ---- the ledgers */

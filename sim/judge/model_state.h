@@ -376,6 +376,9 @@ void sim_model_note_members(const ModelHost *host, const OrrTrace *trace);
 /* Takes notice of a FORGET that the node has carried out in this step. The traces of a step
  * arrive after its commands. */
 void sim_model_note_new_forgets(const ModelHost *host);
+/* The primary has changed to async. It has not waited for a member that it still takes for
+ * forgotten, although another node may have admitted that member again. */
+void sim_model_note_unheard_returns(const ModelHost *primary);
 /* True if an lww member of the host's shard has not heard of a FORGET, and so may still be
  * rebuilt from the forgotten member. */
 bool sim_model_has_unaware_member(const ModelHost *host);
