@@ -13,6 +13,7 @@
 /* A large word of a command. */
 typedef struct Word {
     uint64_t number; /* 0: none of it has gone ahead, or it has been used */
+    size_t place;    /* This many words of the command or transaction precede it. */
     size_t done;     /* bytes */
     OrrBytes value;  /* lent: where it is in this step */
     OrrBlob *blob;   /* of a value that is here already, and is to have another key; or NULL */
@@ -31,6 +32,7 @@ struct OrrAhead {
     uint64_t stamp;    /* of these values */
     unsigned tries;    /* how often it was begun */
     GByteArray *piece; /* of it; or NULL */
+    unsigned restarts; /* Other clients have changed a source of RENAME or COPY this often. */
 };
 
 static size_t
@@ -85,27 +87,31 @@ orr_ahead_free(OrrAhead *ahead)
 
 typedef struct Noting {
     OrrNode *node;
-    GArray *words;
-    guint count; /* that were noted in this step */
+    OrrAhead *ahead;
+    guint count;  /* that were noted in this step */
+    size_t place; /* The earlier commands of the transaction have this many words. */
+    bool has_restarted;
 } Noting;
 
-/* Notes where a word is now. */
+/* Notes where the argument with this index is now. A source that was written, created or
+ * deleted changes the list of large words; orr_large_tidy() gives up the pieces that no longer
+ * fit. */
 static void
-note(Noting *noting, OrrBytes value, OrrBlob *blob)
+note(Noting *noting, size_t index, OrrBytes value, OrrBlob *blob)
 {
-    Word fresh = {.value = value, .blob = blob};
+    GArray *words = noting->ahead->words;
     Word *word;
 
     if (value.size <= noting->node->config.settings.piece_size) {
         return;
     }
-    if (noting->count == noting->words->len) {
-        g_array_append_val(noting->words, fresh);
-        (void)(blob != NULL ? orr_blob_ref(blob) : NULL);
-    }
-    word = &g_array_index(noting->words, Word, noting->count++);
-    if (word->blob != blob) { /* the key was written meanwhile: what went ahead is given up */
-        (void)(blob != NULL ? orr_blob_ref(blob) : NULL);
+    g_array_set_size(words, MAX(words->len, noting->count + 1));
+    word = &g_array_index(words, Word, noting->count++);
+    if (word->blob != blob || word->place != noting->place + index) {
+        Word fresh = {.place = noting->place + index,
+                      .blob = blob != NULL ? orr_blob_ref(blob) : NULL};
+
+        noting->has_restarted |= word->done > 0;
         clear_word(word);
         *word = fresh;
     }
@@ -130,33 +136,39 @@ note_words(Noting *noting, const OrrCommand *command, const OrrBytes *args, size
     OrrValue value;
 
     if (takes_value(noting->node, command, args, &value)) {
-        note(noting, value.value, value.blob);
+        if (noting->ahead->restarts <
+            TRIES_MAX) { /* Otherwise the command copies it in one step. */
+            note(noting, 1, value.value, value.blob);
+        }
         return;
     }
     if (strncmp(command->name, "restore", 7) == 0) {
-        note(noting, orr_rdb_plain_string(args[3]), NULL);
+        note(noting, 3, orr_rdb_plain_string(args[3]), NULL);
         return;
     }
     for (size_t i = 1; i < arg_count; i++) {
-        note(noting, args[i], NULL);
+        note(noting, i, args[i], NULL);
     }
 }
 
 static void
-note_all_words(OrrNode *node, GArray *words, const OrrCommandContext *context)
+note_all_words(OrrNode *node, OrrAhead *ahead, const OrrCommandContext *context)
 {
     const OrrClient *client = context->client;
-    Noting noting = {node, words, 0};
+    Noting noting = {.node = node, .ahead = ahead};
 
     if (!orr_transaction_is_exec(context->command) || !orr_transaction_is_open(client)) {
         note_words(&noting, context->command, context->args, context->arg_count);
-        return;
-    }
-    for (guint i = 0; i < client->transaction->queue->len; i++) {
-        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+    } else {
+        for (guint i = 0; i < client->transaction->queue->len; i++) {
+            const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
 
-        note_words(&noting, queued->command, queued->args, queued->arg_count);
+            note_words(&noting, queued->command, queued->args, queued->arg_count);
+            noting.place += queued->arg_count;
+        }
     }
+    g_array_set_size(ahead->words, noting.count);
+    ahead->restarts += noting.has_restarted;
 }
 
 /* Bytes that the command's words take; they lie one behind the other. */
@@ -173,11 +185,11 @@ extent(const OrrCommandContext *context)
 
 /* True when all of it has gone ahead. */
 static bool
-go_on_sending(OrrNode *node, const OrrAhead *ahead, const OrrCommandContext *context)
+go_on_sending(OrrNode *node, OrrAhead *ahead, const OrrCommandContext *context)
 {
     size_t budget = at_once(node);
 
-    note_all_words(node, ahead->words, context);
+    note_all_words(node, ahead, context);
     node->data.ahead_copy_size = 0;
     for (guint i = 0; i < ahead->words->len; i++) {
         const Word *word = &g_array_index(ahead->words, Word, i);

@@ -452,7 +452,48 @@ test_large_values_evict_nothing_in_vain(void)
     box_free(box);
 }
 
+static void
+test_a_transaction_keeps_its_values_apart(void)
+{
+    Box *box = box_ready(1, ORR_APPENDFSYNC_EVERYSEC);
+
+    T_STR_EQ(set_bytes(box, "{t}from", 100), "+OK\r\n");
+    say(box, "MULTI");
+    say(box, "COPY {t}from {t}to");
+    begin_set(box, "{t}a", 'a');
+    begin_set(box, "{t}b", 'b');
+    say(box, "EXEC");
+    T_STR_EQ(box_command(box, PRIMARY, "DEL {t}from"), ":1\r\n");
+    box_run(box, ORR_NS_PER_S);
+
+    for (size_t index = PRIMARY; index <= REPLICA; index++) {
+        T_EQ(letter_at(box, index, "{t}a"), 'a');
+        T_EQ(letter_at(box, index, "{t}b"), 'b');
+    }
+    box_free(box);
+}
+
+static void
+test_rename_of_a_busy_string_ends(void)
+{
+    Box *box = box_ready(0, ORR_APPENDFSYNC_EVERYSEC);
+
+    T_STR_EQ(set_bytes(box, "{t}from", SIZE), "+OK\r\n");
+    say(box, "RENAME {t}from {t}to");
+    for (int i = 0; i < 50; i++) {
+        (void)box_command(box, PRIMARY, "SETRANGE {t}from 0 v");
+        box_run(box, ORR_NS_PER_MS);
+    }
+
+    T_EQ(letter_at(box, PRIMARY, "{t}to"), 'v');
+    box_run(box, 2 * ORR_NS_PER_S);
+    T_EQ(orr_keyspace_coming(orr_node_keyspace(box->nodes[PRIMARY].node)), 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_transaction_keeps_its_values_apart),
+    TEST(test_rename_of_a_busy_string_ends),
     TEST(test_large_values_evict_nothing_in_vain),
     TEST(test_a_failover_leaves_no_part_of_a_large_command),
     TEST(test_a_crash_leaves_no_part_of_a_large_command),
