@@ -1,6 +1,12 @@
-#include <orrery/blob.h>
+#include "base/blob_edits.h"
 
 #include <glib.h>
+
+typedef struct Journal {
+    GArray *edits; /* This array of OrrBlobEdit is NULL before the first edit. */
+    size_t size;   /* The edits and their bytes take this much. */
+    uint32_t copies;
+} Journal;
 
 struct OrrBlob {
     uint32_t references;
@@ -9,7 +15,15 @@ struct OrrBlob {
     size_t room;
     size_t clean_from; /* bytes from here on are zeros */
     uint8_t *data;
+    Journal journal;
 };
+
+static void
+drop_journal(OrrBlob *blob)
+{
+    g_clear_pointer(&blob->journal.edits, g_array_unref);
+    blob->journal = (Journal){0};
+}
 
 OrrBlob *
 orr_blob_new(void)
@@ -31,6 +45,7 @@ void
 orr_blob_unref(OrrBlob *blob)
 {
     if (blob != NULL && --blob->references == 0) {
+        drop_journal(blob);
         g_free(blob->data);
         g_free(blob);
     }
@@ -49,6 +64,10 @@ orr_blob_copy(const OrrBlob *blob)
 
     orr_blob_write(copy, 0, orr_blob_bytes(blob));
     copy->mark = blob->mark;
+    copy->journal = blob->journal;
+    if (blob->journal.edits != NULL) {
+        copy->journal.edits = g_array_copy(blob->journal.edits);
+    }
     return copy;
 }
 
@@ -127,4 +146,59 @@ orr_blob_settle(OrrBlob *blob)
         blob->data = g_realloc(blob->data, blob->size);
         blob->room = blob->clean_from = blob->size;
     }
+}
+
+/* The journal of edits */
+
+void
+orr_blob_begin_copy(OrrBlob *blob)
+{
+    blob->journal.copies++;
+}
+
+void
+orr_blob_end_copy(OrrBlob *blob)
+{
+    g_assert(blob->journal.copies > 0);
+    if (--blob->journal.copies == 0) {
+        drop_journal(blob);
+    }
+}
+
+bool
+orr_blob_is_being_copied(const OrrBlob *blob)
+{
+    return blob->journal.copies > 0;
+}
+
+void
+orr_blob_note_edit(OrrBlob *blob, OrrBlobEdit edit)
+{
+    Journal *journal = &blob->journal;
+
+    journal->size += sizeof edit + edit.size;
+    if (journal->copies == 0 || journal->size > blob->size) {
+        drop_journal(blob);
+        blob->mark = edit.version;
+        return;
+    }
+    if (journal->edits == NULL) {
+        journal->edits = g_array_new(false, false, sizeof edit);
+    }
+    g_array_append_val(journal->edits, edit);
+}
+
+const OrrBlobEdit *
+orr_blob_edits_after(const OrrBlob *blob, uint64_t version, size_t *count)
+{
+    const GArray *edits = blob->journal.edits;
+
+    for (guint i = 0; edits != NULL && i < edits->len; i++) {
+        if (g_array_index(edits, OrrBlobEdit, i).version > version) {
+            *count = edits->len - i;
+            return &g_array_index(edits, OrrBlobEdit, i);
+        }
+    }
+    *count = 0;
+    return NULL;
 }

@@ -3,6 +3,7 @@
  * A key has the latest value that was written, and expires as the latest expiry says; the same
  * holds for each field. Versions decide what is latest, so records may arrive in any order. */
 #include "data/keyspace_private.h"
+#include "data/keyspace_replay.h"
 
 #include <glib.h>
 
@@ -261,4 +262,12 @@ orr_keyspace_apply(OrrKeyspace *keyspace, const OrrRecord *record)
         (void)orr_keyspace_step(keyspace, ORR_GARBAGE_PER_WRITE);
     }
     return status;
+}
+
+void
+orr_keyspace_replay(OrrKeyspace *keyspace, const OrrRecord *record)
+{
+    keyspace->is_replaying = !keyspace->keep_deleted;
+    (void)orr_keyspace_apply(keyspace, record);
+    keyspace->is_replaying = false;
 }

@@ -513,6 +513,10 @@ orr_hash_merge(OrrKeyspace *keyspace, OrrCell *cell, const OrrField *write)
     }
     /* a string that is not newer than all fields is not seen, but deletes those before it */
     hash.floor = key.version;
+    if (keyspace->is_replaying && write->version > 0) {
+        hash.floor = 0;
+        key.expire_version = key.expire_version > write->version ? key.expire_version : 0;
+    }
     sift_hash(keyspace, cell, &hash, &key, &(Sieve){.version = key.version});
     return ORR_OK;
 }

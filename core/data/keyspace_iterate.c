@@ -1,5 +1,6 @@
 #include "data/keyspace_private.h"
 
+#include "base/blob_edits.h"
 #include "wire/bytes.h"
 
 #include <glib.h>
@@ -27,56 +28,117 @@ tell(Walk *walk, const OrrRecord *record)
     walk->visit(record, walk->context);
 }
 
-/* A large value in pieces, from where the cursor is, and the record that names it. What is told
- * already stays right as long as nothing but the end of the value was written to. False: the
- * budget is spent, and more are left. */
+/* Emits the pieces of the value from `*at` on, as far as `budget` allows. Returns true if none
+ * is left. */
 static bool
-tell_in_pieces(Walk *walk, const OrrRecord *record)
+tell_pieces(Walk *walk, const OrrRecord *record, size_t *at, size_t budget)
 {
-    OrrKeyspaceCursor *cursor = walk->cursor;
-    OrrRecord piece = {.kind = ORR_RECORD_PIECE, .slot = record->slot};
-    OrrRecord last = *record;
-    size_t size = record->value.size;
+    OrrRecord piece = {.kind = ORR_RECORD_PIECE,
+                       .slot = record->slot,
+                       .version = record->version,
+                       .number = record->number};
 
-    if (cursor->large == 0 || record->blob == NULL ||
-        orr_blob_mark(record->blob) > cursor->large) {
-        cursor->large = record->version;
-        cursor->large_at = 0;
-    }
-    piece.version = record->version;
-    piece.number = last.number = cursor->large | ORR_TOLD;
-    while (cursor->large_at < size) {
-        /* Only a blob shows whether it has changed during a pause. */
-        if (walk->count >= walk->budget && record->blob != NULL) {
-            return false;
-        }
-        piece.offset = cursor->large_at;
-        piece.value = orr_bytes(record->value.data + cursor->large_at,
-                                MIN(size - cursor->large_at, walk->keyspace->piece_size));
-        cursor->large_at += piece.value.size;
+    while (*at < record->value.size && walk->count < budget) {
+        piece.offset = *at;
+        piece.value = orr_bytes(record->value.data + *at,
+                                MIN(record->value.size - *at, walk->keyspace->piece_size));
+        *at += piece.value.size;
         tell(walk, &piece);
     }
+    return *at >= record->value.size;
+}
+
+static void
+tell_name_of_pieces(Walk *walk, OrrRecord record)
+{
+    record.value.data = NULL;
+    record.blob = NULL;
+    tell(walk, &record);
+}
+
+static void
+tell_without_pause(Walk *walk, OrrRecord record)
+{
+    size_t at = 0;
+
+    if (record.value.size <= walk->keyspace->piece_size) {
+        tell(walk, &record);
+        return;
+    }
+    record.number = record.version | ORR_TOLD;
+    (void)tell_pieces(walk, &record, &at, SIZE_MAX);
+    tell_name_of_pieces(walk, record);
+}
+
+/* The pieces may lack the edits since `begun`. They get that version then, and the edited parts
+ * follow with their present bytes. The last record has the present version. */
+static void
+finish_blob(Walk *walk, OrrRecord record, OrrVersion begun)
+{
+    size_t count;
+    const OrrBlobEdit *edits = orr_blob_edits_after(record.blob, begun, &count);
+    OrrVersion present = record.version;
+
+    record.version = count > 0 ? begun : present;
+    tell_name_of_pieces(walk, record);
+    for (size_t i = 0; i < count; i++) {
+        tell_without_pause(walk,
+                           (OrrRecord){.kind = ORR_RECORD_OVERWRITE,
+                                       .slot = record.slot,
+                                       .version = i + 1 < count ? edits[i].version : present,
+                                       .key = record.key,
+                                       .offset = edits[i].offset,
+                                       .value = orr_bytes(record.value.data + edits[i].offset,
+                                                          edits[i].size)});
+    }
+    orr_blob_end_copy(record.blob);
+}
+
+/* A receiver that takes records in any order cannot apply edits. */
+static bool
+may_resume(const OrrKeyspaceCursor *cursor, const OrrBlob *blob)
+{
+    size_t count;
+
+    return cursor->large != 0 && orr_blob_is_being_copied(blob) &&
+           orr_blob_mark(blob) <= cursor->large &&
+           !(cursor->with_deleted && orr_blob_edits_after(blob, cursor->large, &count) != NULL);
+}
+
+static bool
+tell_blob(Walk *walk, OrrRecord record)
+{
+    OrrKeyspaceCursor *cursor = walk->cursor;
+
+    if (!may_resume(cursor, record.blob)) {
+        orr_blob_begin_copy(record.blob);
+        cursor->large = record.version;
+        cursor->large_at = 0;
+    }
+    record.number = cursor->large | ORR_TOLD;
+    if (!tell_pieces(walk, &record, &cursor->large_at, walk->budget)) {
+        return false;
+    }
+    finish_blob(walk, record, cursor->large);
     cursor->large = 0;
-    last.value.data = NULL;
-    last.blob = NULL;
-    tell(walk, &last);
     return true;
 }
 
-/* False: see above. */
+/* Returns false if the budget is spent in the middle of the value. */
 static bool
 tell_value(Walk *walk, const OrrRecord *record)
 {
-    /* A value that was written under lww has no blob. The store of lww knows no pieces. */
-    bool is_large = record->blob != NULL ? record->value.size > 0
-                                         : record->value.size > MAX(walk->keyspace->piece_size,
-                                                                    ORR_PIECE_SIZE) &&
-                                               !walk->keyspace->store.is_second;
-
-    if (is_large && walk->cursor->in_pieces) {
-        return tell_in_pieces(walk, record);
+    if (walk->cursor->in_pieces && record->blob != NULL && record->value.size > 0) {
+        return tell_blob(walk, *record);
     }
-    tell(walk, record);
+    /* A value that was written under lww has no blob, which would show a change during a pause.
+     * The store of lww knows no pieces. */
+    if (walk->cursor->in_pieces && record->value.size > ORR_PIECE_SIZE &&
+        !walk->keyspace->store.is_second) {
+        tell_without_pause(walk, *record);
+    } else {
+        tell(walk, record);
+    }
     return true;
 }
 
@@ -205,6 +267,7 @@ walk_field_table(Walk *walk, const OrrEntry *entry, const OrrHash *hash)
 {
     OrrBatch batch[ORR_BATCH_MAX];
     uint64_t *position = &walk->cursor->field_position;
+    uint64_t paused_at = *position;
 
     do {
         size_t count =
@@ -213,6 +276,9 @@ walk_field_table(Walk *walk, const OrrEntry *entry, const OrrHash *hash)
         for (size_t i = 0; i < count; i++) {
             OrrField field = orr_field_of_entry(batch[i].entry);
 
+            if (batch[i].hash != paused_at) {
+                walk->cursor->large = 0; /* The pieces so far were of another field. */
+            }
             if (!tell_field(walk, entry, &field)) {
                 *position = batch[i].hash;
                 return false;

@@ -1,5 +1,6 @@
 /* keyspace_large.c - values too large for one record: they come in pieces,
  * and live in blobs. */
+#include "base/blob_edits.h"
 #include "data/keyspace_private.h"
 
 #include <glib.h>
@@ -212,6 +213,7 @@ begin_string(OrrKeyspace *keyspace, const OrrRecord *record)
                        .blob = orr_blob_new()};
     OrrStatus status = orr_apply_kind(keyspace, &empty);
 
+    orr_blob_set_mark(empty.blob, record->version);
     orr_blob_unref(empty.blob);
     return status;
 }
@@ -261,7 +263,8 @@ apply_overwrite(OrrKeyspace *keyspace, const OrrRecord *record)
     }
     blob = own_blob(keyspace, &cell);
     if (record->offset < orr_blob_bytes(blob).size) {
-        orr_blob_set_mark(blob, record->version);
+        orr_blob_note_edit(blob,
+                           (OrrBlobEdit){record->version, record->offset, record->value.size});
     }
     write_blob(keyspace, blob, record->offset, record->value);
     cell.entry->version = record->version;

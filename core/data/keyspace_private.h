@@ -78,6 +78,7 @@ struct OrrKeyspace {
     uint32_t access_clock;
     uint32_t access_coin;
     bool keep_deleted;
+    bool is_replaying; /* See keyspace_replay.h. */
 
     OrrGarbage *garbage;
     size_t garbage_count;

@@ -1,4 +1,5 @@
 /* log_replay.c - applies the entries of one data file, and judges the damage at its end. */
+#include "data/keyspace_replay.h"
 #include "data/log_loader.h"
 
 /* Writes that were not on the disk yet are of a short time: where no mark tells how far a log
@@ -30,7 +31,7 @@ apply_record(OrrLogLoader *self, OrrRecord *record)
     } else {
         orr_record_set_slot(record, self->hash_slot_by);
     }
-    (void)orr_keyspace_apply(self->keyspace, record); /* older than what is there: no matter */
+    orr_keyspace_replay(self->keyspace, record);
     self->result.version = MAX(self->result.version, record->version);
 }
 

@@ -230,8 +230,10 @@ typedef struct OrrKeyspaceCursor {
     /* Also produce records for deletions that the keyspace has kept, and for an expiry that is
      * newer than its value. The receiver must keep deletions, too. */
     bool with_deleted;
-    bool in_pieces; /* produce large values as PIECE records, which can be written and sent */
-    bool inside;    /* the iteration is in the middle of a large hash or a large value */
+    /* Produce large values as PIECE records, which can be written and sent. OVERWRITE records
+     * follow for the parts of a string that have changed between the steps. */
+    bool in_pieces;
+    bool inside; /* the iteration is in the middle of a large hash or a large value */
     bool done;
     uint64_t position;
     uint64_t field_position;

@@ -1,5 +1,6 @@
 /* Large values as data: in records, in a keyspace, in files, cut at every place. */
 #include "check.h"
+#include "data/keyspace_replay.h"
 #include "keyspace_rig.h"
 
 #include <glib.h>
@@ -196,81 +197,182 @@ test_a_reader_keeps_what_it_reads(void)
 }
 
 static void
-copy_record(const OrrRecord *record, void *context)
+append_record(const OrrRecord *record, void *context)
 {
-    uint8_t text[512];
-    OrrRecord read;
-    size_t used;
+    GByteArray *log = context;
+    guint end = log->len;
 
-    T_REQUIRE(orr_record_size(record) <= sizeof text);
-    (void)orr_record_encode(record, text);
-    T_REQUIRE(orr_record_decode(orr_bytes(text, sizeof text), &read, &used) == ORR_OK);
-    orr_record_set_slot(&read, ORR_HASH_SLOT_BY_KEY);
-    (void)orr_keyspace_apply(context, &read);
+    g_byte_array_set_size(log, end + (guint)orr_record_size(record));
+    (void)orr_record_encode(record, log->data + end);
 }
 
 static void
-write_some(OrrKeyspace *from, OrrKeyspace *to, OrrRng *rng, OrrVersion version)
+replay(const GByteArray *log, OrrKeyspace *keyspace)
+{
+    OrrRecord record;
+    size_t used;
+
+    for (size_t at = 0; at < log->len; at += used) {
+        T_REQUIRE(orr_record_decode(orr_bytes(log->data + at, log->len - at), &record, &used) ==
+                  ORR_OK);
+        orr_record_set_slot(&record, ORR_HASH_SLOT_BY_KEY);
+        orr_keyspace_replay(keyspace, &record);
+    }
+}
+
+static OrrRecord
+draw_write(const OrrKeyspace *keyspace, OrrRng *rng, const char *text, OrrVersion version)
 {
     static const char *const KEYS[] = {"a", "b", "c", "d"};
     const char *key = KEYS[orr_rng_below(rng, 4)];
-    g_autofree char *text = text_of(1 + orr_rng_below(rng, 200), (char)('A' + version % 26));
     OrrRecord record = string_record(key, text, version);
+    OrrValue value;
 
-    switch (orr_rng_below(rng, 5)) {
+    switch (orr_rng_below(rng, 12)) {
     case 0:
-        record = key_record(ORR_RECORD_DELETE, key, version);
-        break;
+        return key_record(ORR_RECORD_DELETE, orr_rng_below(rng, 4) == 0 ? "h" : key, version);
     case 1:
-        record = field_record("h", key, text, version);
-        break;
+        record = key_record(ORR_RECORD_EXPIRE, orr_rng_below(rng, 2) == 0 ? "h" : key, version);
+        record.expire_ms = (int64_t)orr_rng_below(rng, 3);
+        return record;
     case 2:
-        record.kind = ORR_RECORD_OVERWRITE;
-        record.offset = orr_rng_below(rng, 300);
-        break;
+        record = field_record("h", key, "", version);
+        record.kind = ORR_RECORD_DELETE_FIELD;
+        return record;
+    case 3:
+    case 4:
+    case 5:
+        record = field_record("h", key, text, version);
+        if (orr_keyspace_get(keyspace, record.slot, record.key, ORR_ANY_TIME, &value) ==
+            ORR_OK) {
+            record.expire_ms = value.expire_ms;
+        }
+        return record;
+    case 6:
+        return record;
     default:
-        break;
+        record.kind = ORR_RECORD_OVERWRITE;
+        record.offset = orr_rng_below(rng, 600);
+        record.value.size = 1 + record.value.size / (2 + orr_rng_below(rng, 40));
+        record.fresh =
+            orr_keyspace_get(keyspace, record.slot, record.key, ORR_ANY_TIME, &value) != ORR_OK;
+        return record;
     }
-    if (record.kind != ORR_RECORD_DELETE && orr_rng_below(rng, 2) == 0) {
-        T_EQ(bring(from, version, text), ORR_OK);
-        T_EQ(bring(to, version, text), ORR_OK);
-        record = naming(record, version);
-    }
-    (void)apply(from, record);
-    (void)apply(to, record);
 }
 
-/* A copy that is made piece by piece, while the original is written to, ends equal to it. */
+/* The hash leaves and returns with its old versions, as when a move is tried again. */
+static void
+import_again(const OrrKeyspace *keyspace, OrrVersion version, GByteArray *records)
+{
+    OrrRecord removal = key_record(ORR_RECORD_DELETE, "h", version);
+    OrrKeyspaceCursor cursor = orr_keyspace_cursor(removal.slot, removal.slot);
+
+    append_record(&removal, records);
+    (void)orr_keyspace_iterate(keyspace, &cursor, SIZE_MAX, append_record, records);
+}
+
+/* Applies a random write to the keyspace, and appends its records to the log. */
+static void
+write_some(OrrKeyspace *keyspace, GByteArray *log, OrrRng *rng, OrrVersion version)
+{
+    g_autofree char *text = text_of(1 + orr_rng_below(rng, 900), (char)('A' + version % 26));
+    g_autoptr(GByteArray) records = g_byte_array_new();
+    OrrRecord record = draw_write(keyspace, rng, text, version);
+
+    if (orr_rng_below(rng, 30) == 0) {
+        import_again(keyspace, version, records);
+    } else {
+        if (record.value.size > 0 && orr_rng_below(rng, 4) != 0) {
+            OrrRecord piece = piece_record(version, text, 0, record.value.size);
+
+            append_record(&piece, records);
+            record = naming(record, version);
+        }
+        append_record(&record, records);
+    }
+    replay(records, keyspace);
+    g_byte_array_append(log, records->data, records->len);
+}
+
+static void
+check_copy_during_writes(OrrRng *rng, bool is_snapshot)
+{
+    OrrKeyspace *from = orr_keyspace_new(orr_rng_next(rng));
+    OrrKeyspace *to = orr_keyspace_new(3);
+    OrrKeyspaceCursor cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
+    g_autoptr(GByteArray) copy = g_byte_array_new();
+    g_autoptr(GByteArray) log = g_byte_array_new();
+    OrrVersion version = 1;
+
+    cursor.in_pieces = true;
+    orr_keyspace_set_piece_size(from, PIECE);
+    while (version < 30) {
+        write_some(from, log, rng, version++);
+    }
+    g_byte_array_set_size(log, 0);
+    while (orr_keyspace_iterate(from, &cursor, 1 + orr_rng_below(rng, 30), append_record,
+                                copy) > 0) {
+        while (version < 80 && orr_rng_below(rng, 3) != 0) {
+            write_some(from, is_snapshot ? log : copy, rng, version++);
+        }
+    }
+    replay(copy, to);
+    orr_keyspace_told(to);
+    replay(log, to);
+
+    T_EQ(orr_keyspace_coming(to), 0);
+    T_REQUIRE(orr_keyspace_digest(to) == orr_keyspace_digest(from));
+    orr_keyspace_free(from);
+    orr_keyspace_free(to);
+}
+
+/* A replica gets the writes between the pieces of its copy. A start replays them after the
+ * snapshot. */
 static void
 test_copies_made_during_writes_are_equal(void)
 {
     OrrRng rng = orr_rng_stream(t_seed(1), orr_bytes_of_string("large"));
 
-    for (unsigned round = 0; round < 300; round++) {
-        OrrKeyspace *from = orr_keyspace_new(1);
-        OrrKeyspace *none = orr_keyspace_new(2);
-        OrrKeyspace *to = orr_keyspace_new(3);
-        OrrKeyspaceCursor cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
-        OrrVersion version = 1;
+    for (unsigned round = 0; round < 1500; round++) {
+        check_copy_during_writes(&rng, round % 2 == 1);
+    }
+}
 
-        cursor.in_pieces = true;
-        orr_keyspace_set_piece_size(from, PIECE);
-        while (version < 30) {
-            write_some(from, none, &rng, version++);
+static void
+test_copies_of_a_busy_bitmap_end(void)
+{
+    g_autofree char *text = text_of(4000, 'a');
+    g_autoptr(GByteArray) first = g_byte_array_new();
+    g_autoptr(GByteArray) second = g_byte_array_new();
+    GByteArray *copies[2] = {first, second};
+    OrrKeyspace *from = orr_keyspace_new(1);
+    OrrRecord bit = string_record("k", "!", 2);
+    OrrKeyspaceCursor cursors[2];
+
+    orr_keyspace_set_piece_size(from, PIECE);
+    T_EQ(bring(from, 1, text), ORR_OK);
+    T_EQ(apply(from, naming(string_record("k", text, 1), 1)), ORR_OK);
+    bit.kind = ORR_RECORD_OVERWRITE;
+    cursors[0] = orr_keyspace_cursor(bit.slot, bit.slot);
+    cursors[0].in_pieces = true;
+    cursors[1] = cursors[0];
+    for (; bit.version < 30; bit.version++, bit.offset += 7) {
+        for (size_t i = 0; i < 2; i++) {
+            (void)orr_keyspace_iterate(from, &cursors[i], 10 + 10 * i, append_record,
+                                       copies[i]);
+            append_record(&bit, copies[i]);
         }
-        while (orr_keyspace_iterate(from, &cursor, 1 + orr_rng_below(&rng, 4), copy_record,
-                                    to) > 0) {
-            if (version < 60 && orr_rng_below(&rng, 3) == 0) {
-                write_some(from, to, &rng, version++);
-            }
-        }
-        orr_keyspace_told(to);
-        T_EQ(orr_keyspace_coming(to), 0);
-        T_REQUIRE(orr_keyspace_digest(to) == orr_keyspace_digest(from));
-        orr_keyspace_free(from);
-        orr_keyspace_free(none);
+        T_EQ(apply(from, bit), ORR_OK);
+    }
+    for (size_t i = 0; i < 2; i++) {
+        OrrKeyspace *to = orr_keyspace_new(2);
+
+        replay(copies[i], to);
+        T_TRUE(cursors[i].done);
+        T_TRUE(orr_keyspace_digest(to) == orr_keyspace_digest(from));
         orr_keyspace_free(to);
     }
+    orr_keyspace_free(from);
 }
 
 /* A log that ends anywhere gives the old value or the new one, never a part. */
@@ -328,6 +430,7 @@ static const Test TESTS[] = {
     TEST(test_parts_are_written),
     TEST(test_a_reader_keeps_what_it_reads),
     TEST(test_copies_made_during_writes_are_equal),
+    TEST(test_copies_of_a_busy_bitmap_end),
     TEST(test_logs_cut_anywhere_give_whole_values),
 };
 
