@@ -532,6 +532,9 @@ void orr_lww_remove(OrrLww *self, const Item *item, void *context);
  * the item keeps its write and its expiry. */
 void orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest,
                        int64_t expire_ms);
+/* Does the same for a `rest` without a string, whether or not a purge covers the item. */
+void orr_lww_keep_shares(OrrLww *self, const Item *item, const OrrVersioned *rest,
+                         int64_t expire_ms);
 /* Removes the write and the increments of an item. Its later expiry stays, so that the
  * removal does not win over writes between the two. */
 void orr_lww_remove_write(OrrLww *self, const Item *item);
@@ -649,6 +652,7 @@ bool orr_lww_purge(OrrLww *self, const OrrLwwName *hash, const Marks *writes, Ma
 /* The same for a record of the host, whose readers see the result at once. */
 bool orr_lww_unlink(OrrLww *self, const OrrLwwName *hash, const OrrRecord *record);
 bool orr_lww_is_purged(const OrrLww *self, const OrrLwwName *name, const OrrVersioned *value);
+bool orr_lww_remove_if_purged(OrrLww *self, const Item *item);
 /* Removes an item, or the items of a key, now if a purge is about to. */
 void orr_lww_purge_item(OrrLww *self, const OrrLwwName *name);
 void orr_lww_purge_key(OrrLww *self, OrrBytes key);

@@ -83,19 +83,33 @@ orr_lww_is_purged(const OrrLww *self, const OrrLwwName *name, const OrrVersioned
     return false;
 }
 
-/* Concurrent increments keep the expiry of their counter. */
-static void
-remove_purged(OrrLww *self, const Item *item, void *context)
+/* Concurrent increments keep the expiry of their counter. A removal with the stamp of a later
+ * EXPIRE would also take a concurrent SET before that. */
+bool
+orr_lww_remove_if_purged(OrrLww *self, const Item *item)
 {
-    (void)context;
-    if (orr_lww_is_purged(self, &item->name, &item->value)) {
+    if (!orr_lww_is_purged(self, &item->name, &item->value)) {
+        return false;
+    }
+    if (orr_lww_is_set(&item->value.expiry.stamp) &&
+        !lww_is_expired(&item->value, self->now.wall_ms)) {
+        orr_lww_remove_write(self, item);
+    } else {
         OrrVersioned rest = orr_lww_after(self, &item->value, UINT64_MAX);
         int64_t number;
         bool may_count =
             rest.share_count > 0 || orr_decimal_read(item->value.write.bytes, &number);
 
-        orr_lww_keep_only(self, item, &rest, may_count ? orr_versioned_expire_ms(&rest) : 0);
+        orr_lww_keep_shares(self, item, &rest, may_count ? orr_versioned_expire_ms(&rest) : 0);
     }
+    return true;
+}
+
+static void
+remove_purged(OrrLww *self, const Item *item, void *context)
+{
+    (void)context;
+    (void)orr_lww_remove_if_purged(self, item);
 }
 
 void
@@ -144,11 +158,30 @@ orr_lww_purge(OrrLww *self, const OrrLwwName *hash, const Marks *writes, Mark un
     return true;
 }
 
+/* During a repair no version vector names just the writes that this member has. The delete of a
+ * hash's head ends its expiry, so it must not reach the others before those of the fields. */
+static bool
+may_unlink(OrrLww *self, const OrrLwwName *hash)
+{
+    for (guint i = 0; i < self->shown->len; i++) {
+        if (!orr_marks_imply(self->seen, orr_marks_at(self->shown, i))) {
+            return false;
+        }
+    }
+    if (hash != NULL) {
+        Item head = orr_lww_read(self, hash);
+
+        return orr_versioned_expire_ms(&head.value) == 0;
+    }
+    return true;
+}
+
 /* The position advances at once, and no peer counts as having it before the purge has ended. */
 bool
 orr_lww_unlink(OrrLww *self, const OrrLwwName *hash, const OrrRecord *record)
 {
-    if (!self->purge.unlinks || !orr_lww_purge(self, hash, NULL, UINT64_MAX)) {
+    if (!self->purge.unlinks || !may_unlink(self, hash) ||
+        !orr_lww_purge(self, hash, NULL, UINT64_MAX)) {
         return false;
     }
     for (guint i = 0; i < self->peers->len; i++) {

@@ -325,6 +325,9 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
     g_autoptr(GArray) wrong = g_array_new(false, false, sizeof(Wrong));
     Restamp restamp = {limit_ms(self), outgrown, self->firm, names, wrong};
 
+    while (orr_lww_is_purging(self)) { /* An item with a new stamp would escape a purge. */
+        orr_lww_purge_step(self);
+    }
     orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, list_wrong, &restamp);
     orr_stamp_set_mark(&self->clock.last, restamp.kept);
     self->clock.last.incarnation = orr_lww_own_incarnation(self, incarnation);

@@ -90,28 +90,36 @@ orr_lww_remove_write(OrrLww *self, const Item *item)
     commit(self, status, &stamp, item, &value);
 }
 
-/* The note only carries the stamp of the operation. */
+/* The note only carries the stamp of the operation. An item with a new stamp would escape a
+ * purge. */
 void
 orr_lww_pass_on(OrrLww *self, const Item *item, const OrrVersioned *value)
 {
-    OrrStamp stamp = next_stamp(self);
-    OrrVersioned noted = orr_lww_with_note(self, value, &stamp, NOTE_TIMELY, 0);
+    if (!orr_lww_remove_if_purged(self, item)) {
+        OrrStamp stamp = next_stamp(self);
+        OrrVersioned noted = orr_lww_with_note(self, value, &stamp, NOTE_TIMELY, 0);
 
-    commit(self, ORR_OK, &stamp, item, &noted);
+        commit(self, ORR_OK, &stamp, item, &noted);
+    }
 }
 
 void
 orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest, int64_t expire_ms)
 {
-    OrrVersioned value = {0};
-    OrrStatus status;
-    OrrStamp stamp;
-
     if (rest->write.kind == ORR_WRITE_STRING) {
         orr_lww_pass_on(self, item, rest);
-        return;
+    } else if (!lww_has_value(rest) || !orr_lww_remove_if_purged(self, item)) {
+        orr_lww_keep_shares(self, item, rest, expire_ms);
     }
-    stamp = next_stamp(self);
+}
+
+void
+orr_lww_keep_shares(OrrLww *self, const Item *item, const OrrVersioned *rest, int64_t expire_ms)
+{
+    OrrStamp stamp = next_stamp(self);
+    OrrVersioned value = {0};
+    OrrStatus status;
+
     status = orr_merge_remove(self->merger, &item->value, &stamp, &value);
     value.write.expire_ms = expire_ms;
     if (status == ORR_OK) { /* this copies the shares, whose buffer show.c uses, too */

@@ -105,6 +105,7 @@ core_tests = {
     'lww_map',
     'lww_moves',
     'lww_limits',
+    'lww_purge',
     'lww_types',
   ],
   'node/cluster': [

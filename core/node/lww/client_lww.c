@@ -200,10 +200,13 @@ find_increment(const OrrCommandContext *context, int64_t *by)
 static void
 write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *record)
 {
+    bool unlinks = record->kind == ORR_RECORD_FLUSH
+                       ? orr_arg_is(context->args[context->arg_count - 1], "async")
+                       : is_named(context, "unlink");
+
+    /* A transaction must reach the other members as a whole. */
     orr_lww_set_unlinking(node->lww.machine,
-                          record->kind == ORR_RECORD_FLUSH
-                              ? orr_arg_is(context->args[context->arg_count - 1], "async")
-                              : is_named(context, "unlink"));
+                          unlinks && !orr_transaction_is_running(context->client));
     orr_node_lww_write(node, record);
     orr_lww_set_unlinking(node->lww.machine, false);
 }

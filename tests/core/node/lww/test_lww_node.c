@@ -277,69 +277,6 @@ test_refusals(void)
     box_free(box);
 }
 
-static void
-write_many(Box *box, const char *command)
-{
-    for (int i = 0; i < 6; i++) {
-        g_autoptr(GString) line = g_string_new(command);
-
-        for (int k = 0; k < 1000; k++) {
-            g_string_append_printf(line, " {h}%d 5", i * 1000 + k);
-        }
-        (void)say(box, 0, "%s", line->str);
-    }
-}
-
-/* UNLINK and FLUSHALL ASYNC hide all at once, and write few deletes before they answer. Later
- * writes stay, WAIT and tokens cover the deletes, and a restart finishes them. */
-static void
-test_unlink_in_the_background(void)
-{
-    static const char *const cases[][4] = {
-        {"HSET h", "UNLINK h {h}none\nHINCRBY h {h}7 1\nHLEN h", "1 1 1", "HLEN h;HGET h {h}7"},
-        {"MSET", "FLUSHALL ASYNC\nINCR {h}7\nDBSIZE", "OK 1 1", "DBSIZE;GET {h}7"},
-    };
-
-    for (size_t i = 0; i < 6; i++) {
-        const char *const *words = cases[i % 2];
-        Box *box = boot(1, lww_settings());
-        const OrrLww *machine = orr_node_lww(box->nodes[0].node);
-
-        write_many(box, words[0]);
-        (void)box_command(box, 0, words[1]);
-        T_STR_EQ(heard(box), words[2]);
-        T_TRUE(orr_lww_position(machine) < 6000 + 3000);
-        if (i < 2) {
-            box_run(box, MS);
-            restart(box, 0);
-        } else {
-            (void)box_command(box, 0, i < 4 ? "DEL x\nWAIT 2 0" : "DEL x\nLWW TOKEN");
-            for (int ms = 0; ms < 1000 && strlen(heard(box)) < 2; ms++) {
-                box_run(box, MS);
-            }
-            T_TRUE(strlen(heard(box)) > 2 && orr_lww_position(machine) > 12000);
-        }
-        box_run(box, 3 * SECOND);
-        for (size_t node = 0; node < 3; node++) {
-            T_STR_EQ(say(box, node, "%s", words[3]), "1 1");
-        }
-        box_free(box);
-    }
-}
-
-/* A large hash that expires leaves nothing behind. */
-static void
-test_a_large_hash_expires(void)
-{
-    Box *box = boot(1, lww_settings());
-
-    write_many(box, "HSET h");
-    (void)say(box, 0, "EXPIRE h 1");
-    box_run(box, 20 * SECOND);
-    T_HAS(say(box, 1, "INFO lww"), "lww_items:0 ");
-    box_free(box);
-}
-
 /* A member returns with an empty directory. The log and LWW PEERS name the command that lets
  * the deletes go. */
 static void
@@ -664,8 +601,6 @@ static const Test tests[] = {
     TEST(test_a_delete_after_the_deadline),
     TEST(test_transactions),
     TEST(test_refusals),
-    TEST(test_unlink_in_the_background),
-    TEST(test_a_large_hash_expires),
     TEST(test_advice_for_a_replaced_member),
     TEST(test_clients_get_reachable_members),
     TEST(test_read_levels),
