@@ -24,6 +24,16 @@ expire_field(OrrNode *node, OrrRecord *record)
     }
 }
 
+static bool
+is_arriving(const OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    OrrValue value;
+
+    return node->transit.has_key(node, slot, key) &&
+           orr_keyspace_get(node->keyspace, slot, key, ORR_ANY_TIME, &value) == ORR_OK &&
+           value.expire_ms == ORR_EXPIRE_INCOMPLETE;
+}
+
 static void
 expire(const OrrRecord *record, void *context)
 {
@@ -34,7 +44,9 @@ expire(const OrrRecord *record, void *context)
         expire_field(node, &gone);
         return;
     }
-
+    if (is_arriving(node, record->slot, record->key)) {
+        return;
+    }
     ORR_TELL_LISTENERS(on_drop, node, ORR_DROP_EXPIRED, record->key);
     orr_node_write(node, &gone, node->out);
     node->statistics.expired_keys++;

@@ -5,6 +5,7 @@ core_sources += files(
   'move_back.c',
   'move_check.c',
   'move_dead.c',
+  'move_hashes.c',
   'move_in.c',
   'move_large.c',
   'move_mates.c',

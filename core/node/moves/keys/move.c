@@ -7,8 +7,6 @@
 #include "node/moves/ranges/ranges.h"
 #include "wire/bytes.h"
 
-#define VERSION_FIELDS 10000u /* of a hash that are looked at for its version */
-
 static bool
 has_key(const OrrNode *node, uint16_t slot, OrrBytes key)
 {
@@ -324,8 +322,12 @@ orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *versi
     }
     *version = value.version;
     if (value.type == ORR_KEY_HASH) {
-        (void)orr_keyspace_scan_fields(node->keyspace, cell->slot, cell->key, 0, VERSION_FIELDS,
-                                       newest_field, version);
+        uint64_t cursor = 0;
+
+        do {
+            cursor = orr_keyspace_scan_fields(node->keyspace, cell->slot, cell->key, cursor,
+                                              1024, newest_field, version);
+        } while (cursor != 0);
     }
     return true;
 }

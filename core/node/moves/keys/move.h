@@ -27,6 +27,7 @@
  *   move_mates.c what replicas have of the table and of the keys
  *   move_out.c   transfers of a source
  *   move_in.c    arrivals at a target
+ *   move_hashes.c hashes that have arrived in part
  *   move_large.c large values of both, in pieces
  *   move_check.c what a new primary asks before it serves what it found
  *   move_dead.c  what was sent to a shard that died
@@ -226,11 +227,12 @@ typedef struct OrrArrival {
     bool owes_ack;  /* for the piece before `next` */
     bool whole;
     bool on_disk;
-    bool told;        /* that it is stored */
-    uint64_t ticket;  /* of the write that is to be on disk */
-    uint64_t asked;   /* number of the question that is open, or 0 */
-    GPtrArray *cells; /* of GBytes: staged */
-    GHashTable *kept; /* of GBytes: this node has served or deleted these, and ignores them */
+    bool told;          /* that it is stored */
+    uint64_t ticket;    /* of the write that is to be on disk */
+    uint64_t asked;     /* number of the question that is open, or 0 */
+    GPtrArray *cells;   /* of GBytes: staged */
+    GHashTable *kept;   /* of GBytes: this node has served or deleted these, and ignores them */
+    GHashTable *hidden; /* move_hashes.c has an entry for each hash, by its cell. */
     uint64_t offset;
     OrrTime again_at;
 } OrrArrival;
@@ -455,6 +457,14 @@ bool orr_in_take_piece(OrrNode *node, OrrArrival *arrival, const OrrRecord *reco
 bool orr_in_name_pieces(OrrArrival *arrival, OrrRecord *record);
 /* True if a large value of this number is coming from another shard. */
 bool orr_in_brings(const OrrNode *node, uint64_t number);
+
+/* move_hashes.c */
+/* Changes an arriving field, so that its hash counts as expired. */
+void orr_in_hide_field(const OrrNode *node, OrrArrival *arrival, GBytes *cell,
+                       OrrRecord *record);
+/* Gives the hashes their true expiry. Returns false if one of them has lost fields meanwhile.
+ */
+bool orr_in_reveal_hashes(OrrNode *node, const OrrArrival *arrival, OrrEffects *out);
 
 /* move_in.c */
 void orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);

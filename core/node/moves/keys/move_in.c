@@ -10,6 +10,7 @@ orr_arrival_free(gpointer data)
 
     g_ptr_array_unref(arrival->cells);
     g_hash_table_unref(arrival->kept);
+    g_hash_table_unref(arrival->hidden);
     g_free(arrival);
 }
 
@@ -316,6 +317,8 @@ begin(OrrNode *node, const OrrMember *peer, const OrrMove *piece)
     arrival->cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     arrival->kept =
         g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
+    arrival->hidden = g_hash_table_new_full(g_bytes_hash, g_bytes_equal,
+                                            (GDestroyNotify)g_bytes_unref, g_free);
     g_ptr_array_add(node->moves->in, arrival);
     return arrival;
 }
@@ -383,6 +386,7 @@ take_record(OrrNode *node, OrrArrival *arrival, OrrRecord *record, unsigned flag
         }
     }
     if (!g_hash_table_contains(arrival->kept, cell)) {
+        orr_in_hide_field(node, arrival, cell, record);
         orr_node_write_as(node, record, out);
     }
     return ORR_MOVE_TAKEN;
@@ -403,6 +407,10 @@ take_records(OrrNode *node, OrrArrival *arrival, const OrrMove *piece, OrrEffect
         }
         verdict = take_record(node, arrival, &record, piece->flags, out);
         rest = orr_bytes(rest.data + used, rest.size - used);
+    }
+    if (verdict == ORR_MOVE_TAKEN && (piece->flags & ORR_CHUNK_LAST) != 0 &&
+        !orr_in_reveal_hashes(node, arrival, out)) {
+        return ORR_MOVE_LOST;
     }
     return verdict;
 }

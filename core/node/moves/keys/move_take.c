@@ -298,7 +298,8 @@ delete_expired(OrrNode *node, uint16_t slot)
         OrrValue value;
 
         if (orr_keyspace_get(node->keyspace, slot, cell.key, node->context.cluster_ms,
-                             &value) != ORR_OK) {
+                             &value) != ORR_OK &&
+            !orr_node_is_staged(node, slot, cell.key)) {
             orr_move_delete(node, &cell, node->out);
         }
     }

@@ -304,6 +304,79 @@ test_flushing_leaves_no_half(void)
     box_free(box);
 }
 
+static void
+begin_move_of_hash(Box *box)
+{
+    g_autofree char *line = migrate_line(box, "{b}h");
+
+    open_slot(box);
+    (void)box_command(box, SOURCE, line);
+    box_run(box, 3 * ORR_NS_PER_MS);
+    T_EQ(box_view(box, TARGET).key_count, 1);
+}
+
+static void
+test_a_restart_of_the_target_leaves_no_half(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    fill_hash(box, 4000);
+    begin_move_of_hash(box);
+    box_kill(box, TARGET);
+    T_STR_EQ(box_command(box, SOURCE, "FLUSHALL"), "+OK\r\n");
+    box_boot(box, TARGET);
+    box_run(box, 8 * ORR_NS_PER_S);
+
+    T_STR_EQ(asking(box, TARGET, "HLEN {b}h"), ":0\r\n");
+    box_free(box);
+}
+
+/* A sample of the half may have a newer field than a sample of the whole. */
+static void
+test_a_half_never_replaces_the_whole_hash(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    for (int i = 0; i < 60; i++) {
+        g_autoptr(GString) line = g_string_new("HSET {b}h");
+
+        for (int k = 0; k < 1000; k++) {
+            g_string_append_printf(line, " %d 5", i * 1000 + k);
+        }
+        T_STR_EQ(ask(box, SOURCE, line->str), ":1000\r\n");
+    }
+    for (int round = 0; round < 3; round++) {
+        begin_move_of_hash(box);
+        box_kill(box, SOURCE);
+        box_boot(box, SOURCE);
+        box_run(box, 8 * ORR_NS_PER_S);
+        T_STR_EQ(ask(box, SOURCE, "HLEN {b}h"), ":60000\r\n");
+    }
+    box_free(box);
+}
+
+/* The rollback outlasts a round of the sweep for expired keys. */
+static void
+test_a_replica_shows_no_half_of_a_rollback(void)
+{
+    Box *box = rig();
+
+    fill_hash(box, 4000);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}h"), "+OK\r\n");
+    box->byte_ns = 700;
+    (void)box_command(box, SOURCE, "CLUSTER SETSLOT " SLOT " STABLE");
+    for (int i = 0;
+         i < 1000 &&
+         strstr(box_command(box, SOURCE_REPLICA, "READONLY\r\nHLEN {b}h"), "\n:") == NULL;
+         i++) {
+        box_run(box, 10 * ORR_NS_PER_MS);
+    }
+
+    T_STR_EQ(box->reply->str, "+OK\r\n:4000\r\n");
+    box_free(box);
+}
+
 /* A move that is called off at the target ends, and the key is the source's again at once. */
 static void
 test_a_move_is_called_off(void)
@@ -443,6 +516,9 @@ static const Test tests[] = {
     TEST(test_a_write_to_many_keys_waits_for_one_under_way),
     TEST(test_a_large_hash_moves_in_pieces),
     TEST(test_flushing_leaves_no_half),
+    TEST(test_a_restart_of_the_target_leaves_no_half),
+    TEST(test_a_half_never_replaces_the_whole_hash),
+    TEST(test_a_replica_shows_no_half_of_a_rollback),
     TEST(test_a_move_is_called_off),
     TEST(test_a_transaction_follows_its_keys),
     TEST(test_closing_a_slot_loses_nothing),
