@@ -112,7 +112,8 @@ typedef struct OrrClient {
     bool gone;                 /* it has left; what it sent before is still run */
     bool refused;              /* too many bytes of requests: closed once it has its answers */
     size_t refused_size;       /* bytes that came since, and were dropped */
-    OrrReply *rest; /* of answers with large values, that it is to take first; or NULL */
+    OrrReply *rest;    /* of answers with large values, that it is to take first; or NULL */
+    bool is_rest_held; /* The part before `rest` waits for a sync or for replicas. */
     /* waiting */
     OrrClientWait waiting;
     OrrTime wait_until;

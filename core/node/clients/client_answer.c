@@ -25,6 +25,17 @@ on_answer_stored(void *owner, OrrStatus status, uint64_t id, OrrNow now, OrrEffe
     }
 }
 
+static void
+on_first_part_stored(void *owner, OrrStatus status, uint64_t id, OrrNow now, OrrEffects *out)
+{
+    OrrClient *client = orr_client_find(owner, id);
+
+    if (client != NULL) {
+        client->is_rest_held = false;
+    }
+    on_answer_stored(owner, status, id, now, out);
+}
+
 static OrrEffects *
 list_for(OrrNode *node, uint64_t client, OrrEffects *out)
 {
@@ -36,6 +47,9 @@ orr_client_send_rest(OrrClient *client, OrrEffects *out)
 {
     size_t size = MIN(orr_reply_left(client->rest), (size_t)ORR_CLIENT_ANSWER_MAX);
 
+    if (client->is_rest_held) {
+        return; /* The host reports room again when it has got the first part. */
+    }
     (void)orr_reply_read(client->rest, orr_effects_reserve(out, size), size);
     orr_effects_commit_part(out, client->id, size);
     if (orr_reply_left(client->rest) == 0) {
@@ -53,20 +67,24 @@ keeps_answer(OrrNode *node, uint64_t id, OrrEffects *out)
 {
     size_t size = orr_reply_left(node->reply);
     OrrClient *client;
+    OrrEffects *list;
 
     if ((size == orr_reply_size(node->reply) && size <= COPIED_MAX) ||
         size <= ORR_CLIENT_ANSWER_MAX) {
         return false;
     }
     client = orr_client_find(node, id);
-    if (client == NULL || client->closing || client->rest != NULL) {
+    if (client == NULL || client->closing || client->rest != NULL ||
+        g_ptr_array_find(node->clients.waiting, client, NULL)) {
         return false;
     }
     node->statistics.output_bytes += size;
     client->rest = node->reply;
     client->waiting = ORR_CLIENT_WAITS_FOR_ROOM;
     node->reply = orr_reply_new();
-    orr_client_send_rest(client, list_for(node, id, out));
+    list = orr_node_promised(node, on_first_part_stored, id, out);
+    orr_client_send_rest(client, list);
+    client->is_rest_held = list != out;
     return true;
 }
 

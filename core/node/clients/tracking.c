@@ -60,12 +60,12 @@ clear_change(gpointer data)
 
 static void note_write(OrrNode *node, const OrrRecord *record);
 static void note_replaced(OrrNode *node);
-static void note_drop(OrrNode *node, OrrDrop why, OrrBytes key);
 
-static const OrrListener LISTENER = {.on_write = note_write,
-                                     .on_replicated = note_write,
-                                     .on_replaced = note_replaced,
-                                     .on_drop = note_drop};
+static const OrrListener LISTENER = {
+    .on_write = note_write,
+    .on_replicated = note_write,
+    .on_replaced = note_replaced,
+};
 
 static OrrTracking *
 tracking_of(OrrNode *node)
@@ -248,7 +248,8 @@ note_replaced(OrrNode *node)
     g_hash_table_remove_all(tracking->entries);
 }
 
-/* 0: no client has asked for the change. A command also deletes the expired data that it meets.
+/* 0: no client has asked for the change. A command also evicts keys, and deletes the expired
+ * data that it meets.
  */
 static uint64_t
 writer_of(const OrrNode *node, const OrrRecord *record)
@@ -263,7 +264,9 @@ writer_of(const OrrNode *node, const OrrRecord *record)
         found = orr_keyspace_get_field(node->keyspace, record->slot, record->key, record->field,
                                        now_ms, &value);
     }
-    return node->clients.running != NULL && found == ORR_OK ? node->clients.running->id : 0;
+    return node->clients.running != NULL && found == ORR_OK && !node->data.is_evicting
+               ? node->clients.running->id
+               : 0;
 }
 
 static void
@@ -283,24 +286,13 @@ note_write(OrrNode *node, const OrrRecord *record)
     key = g_bytes_new_static(record->key.data, record->key.size);
     entry = g_hash_table_lookup(tracking->entries, key);
     if (entry != NULL) {
-        invalidate(node, entry, node->clients.running);
+        invalidate(node, entry, writer_of(node, record) != 0 ? node->clients.running : NULL);
     }
     if (tracking->broadcasts > 0) {
         Change change = {g_bytes_new(record->key.data, record->key.size),
                          writer_of(node, record)};
 
         g_array_append_val(tracking->changes, change);
-    }
-}
-
-/* The running command may have caused an eviction, but its client does not know. */
-static void
-note_drop(OrrNode *node, OrrDrop why, OrrBytes key)
-{
-    if (why == ORR_DROP_EVICTED && node->tracking->broadcasts > 0) {
-        Change change = {g_bytes_new(key.data, key.size), 0};
-
-        g_array_append_val(node->tracking->changes, change);
     }
 }
 

@@ -78,7 +78,12 @@ evict_one(OrrNode *node)
         return false;
     }
     for (unsigned i = 0; i < TRIES_MAX && find_victim(node, &victim); i++) {
-        if (kind->evict(node, &victim)) {
+        bool is_gone;
+
+        node->data.is_evicting = true;
+        is_gone = kind->evict(node, &victim);
+        node->data.is_evicting = false;
+        if (is_gone) {
             return true;
         }
     }

@@ -32,6 +32,7 @@ typedef struct OrrDataState {
     GByteArray *record_buffer;
     uint64_t ahead_client;  /* whose command has large words that go ahead; 0: none */
     size_t ahead_copy_size; /* bytes of the values that this command renames or copies */
+    bool is_evicting;       /* The present write is an eviction. */
     OrrVersion version;     /* of the last write */
     struct {
         unsigned depth; /* > 0: records gather in record_buffer, behind a group's head */

@@ -610,7 +610,30 @@ test_noloop_hides_no_expiry(void)
     box_free(box);
 }
 
+static void
+test_noloop_hides_no_eviction(void)
+{
+    static const char *const MODES[] = {"client tracking on noloop",
+                                        "client tracking on noloop bcast"};
+    OrrSettings settings = fast();
+
+    settings.maxmemory = 8u << 20;
+    settings.maxmemory_policy = ORR_EVICTION_VOLATILE_LRU;
+    for (size_t i = 0; i < G_N_ELEMENTS(MODES); i++) {
+        Box *box = box_ready(1, 0, &settings);
+
+        (void)say(box, 0, FIRST, "hello 3\r\nset cached v ex 999");
+        (void)say(box, 0, FIRST, MODES[i]);
+        (void)say(box, 0, FIRST, "get cached");
+
+        T_TRUE(strstr(say(box, 0, FIRST, "setrange big 9000000 x\r\nset y 1"), "cached") !=
+               NULL);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_noloop_hides_no_eviction),
     TEST(test_a_full_copy_touches_watched_keys),
     TEST(test_client_caching_holds_for_a_read_that_waits),
     TEST(test_noloop_hides_no_expiry),

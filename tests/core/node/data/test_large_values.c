@@ -491,7 +491,54 @@ test_rename_of_a_busy_string_ends(void)
     box_free(box);
 }
 
+static void
+report_room(Box *box)
+{
+    OrrEvent room = {.type = ORR_EVENT_REQUEST, .request.client = FIRST};
+
+    T_EQ(box_event(box, PRIMARY, &room), ORR_OK);
+}
+
+/* The host reports room for an earlier answer while the first part of this one waits. */
+static void
+test_no_part_of_an_answer_overtakes_a_sync(void)
+{
+    Box *box = box_ready(0, ORR_APPENDFSYNC_ALWAYS);
+
+    T_STR_EQ(ask(box, "SETRANGE k 599999 x"), ":600000\r\n");
+    say(box, "SET a 1\r\nGET k");
+    report_room(box);
+    T_EQ(box->reply->len, 0);
+    box_run(box, 100 * ORR_NS_PER_MS);
+    report_room(box);
+    report_room(box);
+
+    T_TRUE(g_str_has_prefix(box->reply->str, "+OK\r\n$600000\r\n"));
+    T_EQ(box->reply->len, 600016);
+    box_free(box);
+}
+
+/* An invalidation makes the answers large only after WAIT has begun. */
+static void
+test_a_large_answer_ends_no_wait(void)
+{
+    static const char END[] = ":0\r\n+PONG\r\n";
+    Box *box = box_ready(0, ORR_APPENDFSYNC_EVERYSEC);
+
+    (void)ask(box, "SETRANGE k 262099 x");
+    (void)ask(box, "HELLO 3\r\nCLIENT TRACKING ON BCAST");
+    say(box, "SET other 1\r\nGET k\r\nWAIT 1 100\r\nPING");
+    report_room(box);
+    report_room(box);
+    box_run(box, ORR_NS_PER_S);
+
+    T_STR_EQ(box->reply->str + box->reply->len - strlen(END), END);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_no_part_of_an_answer_overtakes_a_sync),
+    TEST(test_a_large_answer_ends_no_wait),
     TEST(test_a_transaction_keeps_its_values_apart),
     TEST(test_rename_of_a_busy_string_ends),
     TEST(test_large_values_evict_nothing_in_vain),
