@@ -418,3 +418,12 @@ orr_keyspace_purge_deleted(OrrKeyspace *keyspace, OrrVersion version, uint64_t c
     }
     return 0;
 }
+
+bool
+orr_keyspace_is_nearly_full(const OrrKeyspace *keyspace)
+{
+    const OrrArena *arena = keyspace->store.arena;
+
+    return arena->page_count - arena->pages_free >
+           ORR_ARENA_PAGES_MAX - ORR_ARENA_PAGES_MAX / 64;
+}

@@ -8,5 +8,7 @@
 void orr_keyspace_trim(OrrKeyspace *keyspace);
 /* Frees about `budget` removed entries. Returns false if there were none. */
 bool orr_keyspace_free_garbage(OrrKeyspace *keyspace, size_t budget);
+/* True if less than 256 MiB are left before orr_keyspace_apply() refuses all records. */
+bool orr_keyspace_is_nearly_full(const OrrKeyspace *keyspace);
 
 #endif

@@ -386,6 +386,15 @@ add_to_piece(const OrrRecord *record, void *context)
     log->snapshot_count++;
 }
 
+/* The record gives up a large value that does not exist, which all releases ignore. */
+void
+orr_log_add_version(OrrLog *log, OrrVersion version)
+{
+    g_assert(log->snapshot == SNAPSHOT_WRITING);
+    add_to_piece(
+        &(OrrRecord){.kind = ORR_RECORD_PIECE, .version = version, .number = UINT64_MAX}, log);
+}
+
 void
 orr_log_add_incomplete(OrrLog *log, const OrrKeyspace *keyspace)
 {

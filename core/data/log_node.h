@@ -13,6 +13,9 @@ void orr_log_add_trailer(OrrLog *log, OrrBytes bytes);
 /* Adds the pieces of the incomplete values to a snapshot that has just begun. The log beside it
  * has only their later pieces. */
 void orr_log_add_incomplete(OrrLog *log, const OrrKeyspace *keyspace);
+/* Adds the newest version to a snapshot that has just begun. Its record may have been deleted,
+ * and a replica would ignore a write that used the version again. */
+void orr_log_add_version(OrrLog *log, OrrVersion version);
 /* These are the two halves of orr_log_step(). The first returns true when it has read all
  * records, and syncs the log as `op`. If that succeeds, call the second, and otherwise
  * orr_log_stored(). A power cut then cannot leave a whole snapshot without its log. */

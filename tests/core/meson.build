@@ -90,6 +90,7 @@ core_tests = {
     'loading',
   ],
   'node/data': [
+    'durability',
     'large_values',
     'leaving',
     'promise',

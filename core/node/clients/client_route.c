@@ -1,5 +1,6 @@
 /* client_route.c - where a command may run: what a node of a Redis Cluster answers when it is
  * not here. */
+#include "data/keyspace_trim.h"
 #include "node/base/proposals.h"
 #include "node/clients/command_util.h"
 #include "node/clients/transaction.h"
@@ -407,6 +408,15 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
     return redirect_to_shard(node, client, "MOVED", number, &slot.shard);
 }
 
+/* Recovery ignores the log after a full copy until the snapshot of that copy is stored. */
+static bool
+awaits_snapshot(const OrrNode *node)
+{
+    return G_UNLIKELY(node->data.log_file.restarting) && orr_node_is_primary(node) &&
+           !node->data.disk_failed && !orr_node_may_lose_data(node) &&
+           node->config.settings.appendfsync != ORR_APPENDFSYNC_NO;
+}
+
 bool
 orr_route_may_write(OrrNode *node, uint32_t flags)
 {
@@ -430,13 +440,22 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
                         "Writes are refused until it can");
         return false;
     }
+    if (awaits_snapshot(node)) {
+        orr_reply_error(node->reply,
+                        "TRYAGAIN This node is still storing the data that it has copied");
+        return false;
+    }
     if (settings->min_replicas_to_write > 0 &&
         node->era.kind->good_copies(node) < settings->min_replicas_to_write) {
         orr_reply_error(node->reply, "NOREPLICAS Not enough good replicas to write.");
         return false;
     }
     if ((flags & ORR_COMMAND_DENYOOM) != 0 && !orr_node_make_room(node)) {
-        orr_reply_error(node->reply, "OOM command not allowed when used memory > 'maxmemory'.");
+        orr_reply_error(
+            node->reply,
+            orr_keyspace_is_nearly_full(node->keyspace)
+                ? "OOM This node holds 16 GiB of small entries; move slots to other shards"
+                : "OOM command not allowed when used memory > 'maxmemory'.");
         return false;
     }
     return true;
@@ -484,6 +503,11 @@ bool
 orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind,
                   bool asking)
 {
+    if (awaits_snapshot(node) &&
+        (orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) != 0 &&
+        orr_client_park(node, context->client)) {
+        return false;
+    }
     if (kind == ORR_SLOT_ONE && serves_undisturbed(node) &&
         orr_node_owns(node, context->slot)) {
         return true;

@@ -385,7 +385,9 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
             orr_context_trace(&node->context, out, &trace);
         }
     }
-    if (node->role.fence == ORR_FENCE_NONE && node->era.writes != ORR_WRITES_ALWAYS) {
+    /* A node without any write has only answers such as that of CLUSTER REPLICATE. */
+    if (node->role.fence == ORR_FENCE_NONE && node->era.writes != ORR_WRITES_ALWAYS &&
+        (node->era.kind->merges || orr_replication_offset(node->replication) > 0)) {
         orr_node_revoke_answers(node);
     }
     if (node->role.fence == ORR_FENCE_NONE && node->role.has_led && node->era.kind->streams) {

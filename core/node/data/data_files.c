@@ -16,6 +16,9 @@ meta_of(const OrrNode *node, const OrrLineage *lineage)
 static void
 note_generation(OrrNode *node)
 {
+    if (node->era.kind->streams && orr_keyspace_count(node->keyspace) > 0) {
+        orr_log_add_version(node->data.log, node->data.version);
+    }
     node->data.save.head_size = 0;
     if (node->era.change != NULL) {
         node->era.change->on_generation(node);
@@ -187,6 +190,7 @@ end_restart(OrrNode *node, OrrEffects *out)
     if (node->data.log_file.restarting) {
         node->data.log_file.restarting = false;
         orr_node_promise_again(node, out);
+        orr_node_unpark(node);
     }
 }
 

@@ -123,6 +123,10 @@ orr_node_make_room(OrrNode *node)
     size_t much = node->config.settings.maxmemory / MUCH_DIVISOR;
     bool has_room;
 
+    if (orr_keyspace_is_nearly_full(node->keyspace)) {
+        return false; /* Eviction would leave most pages in use until nearly all keys are gone.
+                       */
+    }
     if (node->era.kind->take_room != NULL && node->era.kind->take_room(node, &has_room)) {
         return has_room;
     }

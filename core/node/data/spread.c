@@ -18,6 +18,8 @@ static void
 delete_fields(OrrNode *node, const OrrRecord *hash, OrrEffects *out)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
+    /* The name may lie in the entry of the hash, which each delete replaces. */
+    g_autofree uint8_t *key = g_memdup2(hash->key.data, hash->key.size);
     FieldList list = {names};
 
     (void)orr_keyspace_scan_fields(node->keyspace, hash->slot, hash->key, 0, SIZE_MAX,
@@ -27,7 +29,7 @@ delete_fields(OrrNode *node, const OrrRecord *hash, OrrEffects *out)
         const void *name = g_bytes_get_data(g_ptr_array_index(names, i), &size);
         OrrRecord record = {.kind = ORR_RECORD_DELETE_FIELD,
                             .slot = hash->slot,
-                            .key = hash->key,
+                            .key = orr_bytes(key, hash->key.size),
                             .field = orr_bytes(name, size)};
 
         orr_node_write(node, &record, out);

@@ -95,7 +95,9 @@ apply(OrrNode *node, const OrrRecord *record)
     if (G_UNLIKELY(node->listeners.hear_records)) {
         ORR_TELL_LISTENERS(on_write, node, record);
     }
-    (void)orr_keyspace_apply(node->keyspace, record);
+    OrrStatus status = orr_keyspace_apply(node->keyspace, record);
+
+    g_assert(status != ORR_FULL); /* The node is out of memory, and must not drop the write. */
     node->data.save.changes++;
 }
 

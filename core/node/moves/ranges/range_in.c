@@ -248,7 +248,7 @@ apply_chunk(OrrNode *node, OrrRangeMove *move, OrrBytes rest)
         }
         rest = orr_bytes(rest.data + used, rest.size - used);
     }
-    if (!orr_node_make_room(node) || !orr_keyspace_has_room(node->keyspace)) {
+    if (!orr_node_make_room(node)) {
         orr_range_fail(node, move, ORR_RANGE_TARGET_FULL, NO_MEMORY);
     }
 }

@@ -1,0 +1,151 @@
+/* A node acknowledges only writes that it keeps, also just after a full copy or a snapshot. */
+#include "box.h"
+#include "check.h"
+
+#include "data/keyspace_private.h"
+
+#define MS ORR_NS_PER_MS
+#define SECOND ORR_NS_PER_S
+
+enum { PRIMARY, REPLICA };
+
+static Box *
+boot_pair(OrrSettings settings)
+{
+    Box *box;
+
+    settings.failover = false;
+    box = box_new(1, 1, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * SECOND);
+    return box;
+}
+
+/* The replica has a full copy in memory, and needs many steps to store it. */
+static Box *
+boot_with_fresh_copy(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.backlog_size = 4096;
+    settings.piece_size = 64;
+    box = boot_pair(settings);
+    box_kill(box, REPLICA);
+    for (int i = 0; i < 500; i++) {
+        T_STR_EQ(box_ask(box, PRIMARY, "SET k old"), "+OK\r\n");
+    }
+    T_STR_EQ(box_ask(box, PRIMARY, "SETRANGE large 12000000 x"), ":12000001\r\n");
+    box_boot(box, REPLICA);
+    for (int i = 0; i < 20000 && box_view(box, REPLICA).key_count < 2; i++) {
+        box_run(box, MS);
+    }
+    T_REQUIRE(strstr(box_command(box, REPLICA, "INFO"), "rdb_bgsave_in_progress:1") != NULL);
+    return box;
+}
+
+static void
+restart_alone(Box *box)
+{
+    box_kill(box, PRIMARY);
+    box_kill(box, REPLICA);
+    box_boot(box, REPLICA);
+    box_run(box, SECOND);
+}
+
+static void
+test_a_node_stores_its_copy_before_it_stops(void)
+{
+    Box *box = boot_with_fresh_copy();
+
+    (void)box_event(box, REPLICA, &(OrrEvent){.type = ORR_EVENT_LEAVE});
+    for (int i = 0; i < 20000 && box_view(box, REPLICA).handing_over; i++) {
+        box_run(box, MS);
+    }
+    T_TRUE(!box_view(box, REPLICA).handing_over);
+    restart_alone(box);
+
+    T_EQ(box_view(box, REPLICA).key_count, 2);
+    box_free(box);
+}
+
+static void
+test_a_new_primary_stores_its_copy_before_it_writes(void)
+{
+    Box *box = boot_with_fresh_copy();
+
+    T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FAILOVER"), "+OK\r\n");
+    for (int i = 0; i < 5000 && box_ask(box, REPLICA, "SET new 1")[0] != '+'; i++) {
+        box_run(box, MS);
+    }
+    restart_alone(box);
+
+    T_EQ(box_view(box, REPLICA).key_count, 3);
+    box_free(box);
+}
+
+/* The snapshot has no record with the version of PERSIST, but the replica remembers it. */
+static void
+test_versions_go_on_after_a_snapshot(void)
+{
+    Box *box = boot_pair(orr_settings_default());
+
+    (void)box_ask(box, PRIMARY, "HSET h f 1 g 1\r\nEXPIRE h 99\r\nPERSIST h\r\nHDEL h g");
+    T_STR_EQ(box_ask(box, PRIMARY, "SAVE"), "+OK\r\n");
+    box_kill(box, PRIMARY);
+    box_boot(box, PRIMARY);
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(box_ask(box, PRIMARY, "EXPIREAT h 9000000000"), ":1\r\n");
+    box_run(box, SECOND);
+
+    T_STR_EQ(box_ask(box, REPLICA, "READONLY\r\nEXPIRETIME h"), "+OK\r\n:9000000000\r\n");
+    box_free(box);
+}
+
+/* The test only pretends that the pages are in use, so it must not allocate another. */
+static void
+test_a_full_arena_refuses_writes(void)
+{
+    Box *box = boot_pair(orr_settings_default());
+    OrrArena *arena = orr_node_keyspace(box->nodes[PRIMARY].node)->store.arena;
+    uint32_t page_count;
+
+    T_STR_EQ(box_ask(box, PRIMARY, "MSET {t}a 1 {t}b 1"), "+OK\r\n");
+    page_count = arena->page_count;
+    arena->page_count = ORR_ARENA_PAGES_MAX - 1000;
+    T_TRUE(g_str_has_prefix(box_command(box, PRIMARY, "SET {t}a 2"), "-OOM This node holds"));
+    T_STR_EQ(box_command(box, PRIMARY, "DEL {t}b\r\nDBSIZE"), ":1\r\n:1\r\n");
+    arena->page_count = page_count;
+    box_free(box);
+}
+
+static void
+test_replicate_is_answered_after_its_sync(void)
+{
+    OrrSettings settings = orr_settings_default();
+    char line[80] = "CLUSTER REPLICATE ";
+    Box *box;
+    OrrId id;
+
+    settings.appendfsync = ORR_APPENDFSYNC_ALWAYS;
+    box = box_new(3, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FLUSHSLOTS"), "+OK\r\n");
+    box_run(box, 5 * SECOND);
+    id = box_view(box, PRIMARY).id;
+    orr_id_format(&id, line + strlen(line));
+
+    T_STR_EQ(box_ask(box, REPLICA, line), "+OK\r\n");
+    box_free(box);
+}
+
+static const Test TESTS[] = {
+    TEST(test_a_node_stores_its_copy_before_it_stops),
+    TEST(test_a_new_primary_stores_its_copy_before_it_writes),
+    TEST(test_versions_go_on_after_a_snapshot),
+    TEST(test_a_full_arena_refuses_writes),
+    TEST(test_replicate_is_answered_after_its_sync),
+};
+
+T_MAIN("durability", TESTS)
