@@ -113,7 +113,8 @@ has_added_slots_alone(const OrrNode *node)
     for (size_t i = 0; i < node->config.slot_range_count; i++) {
         for (uint16_t at = node->config.slots[i].first; at <= node->config.slots[i].last;
              at++) {
-            configured += orr_node_owns(node, at);
+            configured += orr_node_owns(node, at) &&
+                          orr_slotmap_get(node->context.slotmap, at).version == 1;
         }
     }
     return orr_node_is_alone(node) && orr_node_self(node)->shard->slot_count > configured;

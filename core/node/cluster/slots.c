@@ -330,6 +330,16 @@ cut_at_transit(const OrrNode *node, OrrSlotRange *range, const OrrId *shard)
     return in_transit;
 }
 
+/* Under raft, DELSLOTS raises the version of a slot by one. A greater step means that this node
+ * has missed another owner, whose clients may have deleted the keys that stay here. */
+static bool
+was_elsewhere(const OrrNode *node, const OrrSlotsRecord *known, const OrrSlotsRecord *claim)
+{
+    return node->context.members->voters_named && orr_id_is_none(&claim->shard) &&
+           known->version != 0 && claim->version > known->version + 1 &&
+           (orr_id_is_none(&known->shard) || orr_node_owns(node, known->range.first));
+}
+
 /* The parts of `range` that this shard owns and that a claim would take away. */
 static void
 lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
@@ -348,6 +358,11 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
+        if (!wanted && was_elsewhere(node, &part, claim)) {
+            orr_slot_set_add_range(&node->strays.missed, part.range);
+            node->strays.missed_at = node->now.mono_ns;
+            note_strays(node, &part.range, false);
+        }
         if (orr_id_equal(&part.shard, &own->id) &&
             orr_claim_beats(claim, &part.shard, part.version)) {
             bool in_transit = cut_at_transit(node, &part.range, &claim->shard);

@@ -28,8 +28,8 @@ typedef struct OrrStrays {
     uint64_t swept_in; /* the shard epoch in which they were last deleted */
     uint64_t taken_in; /* the shard epoch of the boot during which `taken` were lost */
     OrrSlotSet taken;  /* their keys are yet to go into the ledger */
-    /* As a replica, the node has heard that these slots have left. Its primary may have moved
-     * and deleted their keys. */
+    /* These slots may have been at another shard since this node got their keys. So the keys do
+     * not stay even if the slots have no owner. */
     OrrSlotSet missed;
     OrrTime missed_at; /* of the last such news */
     /* An operator has assigned these slots anew while a shard was dead, and some shard has yet

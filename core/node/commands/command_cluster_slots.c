@@ -47,14 +47,6 @@ orr_cluster_change(OrrCommandContext *context, const OrrMapChange *change)
     }
 }
 
-static void
-add_claim(const OrrNode *node, OrrSlotRange range, const OrrId *shard, GArray *claims)
-{
-    OrrSlotsRecord claim = {*shard, node->context.current_epoch, range};
-
-    g_array_append_val(claims, claim);
-}
-
 /* Slots that a command has named so far. */
 typedef struct Named {
     uint8_t bits[ORR_SLOT_COUNT / 8];
@@ -217,7 +209,9 @@ for_each_range(OrrCommandContext *context, bool pairs, bool must_be_owned,
 static void
 add_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
 {
-    add_claim(node, range, &orr_node_self(node)->shard->id, claims);
+    OrrSlotsRecord claim = {orr_node_self(node)->shard->id, node->context.current_epoch, range};
+
+    g_array_append_val(claims, claim);
 }
 
 /* Nobody but its owner gives a slot up, or anybody when nobody of the owner's shard is left. */
@@ -233,7 +227,12 @@ delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
         if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id)
                 ? frees_own
                 : orr_node_shard_is_dead(node, &part.shard)) {
-            add_claim(node, part.range, &ORR_ID_NONE, claims);
+            /* Under raft a release has the very next version; see was_elsewhere() in slots.c.
+             */
+            part.version = node->context.members->voters_named ? part.version + 1
+                                                               : node->context.current_epoch;
+            part.shard = ORR_ID_NONE;
+            g_array_append_val(claims, part);
         }
     }
 }

@@ -91,7 +91,7 @@ has_dead_lww_member(const OrrNode *node, const OrrId *shard_id)
 static bool
 may_be_held_by(const OrrNode *node, const OrrId *owner)
 {
-    return node->context.misses_lww && orr_node_shard_is_dead(node, owner);
+    return orr_node_shard_is_dead(node, owner) && orr_added_meets_lww(node);
 }
 
 static bool
@@ -216,7 +216,7 @@ orr_added_restore(OrrNode *node, OrrBytes facts)
         orr_slot_set_add_range(&node->slots.added, fact.slots.range);
     }
     node->context.holds_slots = node->slots.added.count > 0;
-    if (node->context.holds_slots && !orr_node_is_primary(node)) {
+    if (node->context.holds_slots) { /* A primary may have begun the hold as a replica. */
         orr_vote_state(node)->old_keys_at = MAX(node->now.mono_ns, 1);
     }
     restart_wait(node);
@@ -327,6 +327,17 @@ must_outbid_later(const OrrNode *node)
            !orr_node_leads(node) && has_silent_member(node);
 }
 
+static bool
+has_keys_of_held_slots(const OrrNode *node)
+{
+    uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0);
+
+    while (slot < ORR_SLOT_COUNT && !orr_slot_set_has(&node->slots.added, slot)) {
+        slot = orr_keyspace_next_slot(node->keyspace, slot + 1);
+    }
+    return slot < ORR_SLOT_COUNT;
+}
+
 /* Under lww the primary deletes the keys of a slot that was taken. When the slot returns, a
  * member that still has keys of it may lack those deletes. */
 static bool
@@ -336,7 +347,8 @@ may_lack_deletes(OrrNode *node)
     OrrTime since_ns = orr_vote_state(node)->old_keys_at;
     bool has_all = true;
 
-    if (since_ns == 0 || !node->era.kind->merges) {
+    if (since_ns == 0 || !node->era.kind->merges ||
+        (orr_node_is_primary(node) && !has_keys_of_held_slots(node))) {
         return false;
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {

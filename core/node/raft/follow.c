@@ -162,12 +162,26 @@ drop_unmapped_primaries(OrrNode *node, OrrEffects *out)
 
 /* Slots */
 
+/* True if a third shard has got slots that this node has proposed to hand over. */
+static bool
+bypasses_move(const OrrNode *node, const OrrSlotsRecord *run)
+{
+    for (uint16_t slot = run->range.first; slot <= run->range.last; slot++) {
+        if (orr_node_owns(node, slot) && orr_node_is_in_transit(node, slot, NULL) &&
+            !orr_node_is_in_transit(node, slot, &run->shard)) {
+            return !orr_id_equal(&run->shard, &orr_node_self(node)->shard->id);
+        }
+    }
+    return false;
+}
+
 static void
 follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
 {
     OrrMapChange change = orr_map_slots(run, 1, ORR_MAP_OVERRIDES);
     /* Another shard may have added the slots before this node sees its own DELSLOTS. */
-    bool is_taken = !orr_id_is_none(&run->shard) && orr_map_gives_up(node, run->range);
+    bool is_taken = !orr_id_is_none(&run->shard) &&
+                    (orr_map_gives_up(node, run->range) || bypasses_move(node, run));
 
     change.origin =
         orr_map_holds(node, run->range) && !is_taken ? ORR_MAP_PROPOSED : ORR_MAP_HEARD;

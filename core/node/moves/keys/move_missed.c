@@ -347,10 +347,9 @@ void
 orr_missed_restore_guards(OrrNode *node)
 {
     const OrrMoveGuards *stored = &node->moves->guards;
-    uint64_t unknown = stored->assigned_groups & ~groups_of(&node->strays.assigned);
 
-    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT && unknown != 0; slot++) {
-        if ((unknown & group_of(slot)) != 0) {
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT && stored->assigned_groups != 0; slot++) {
+        if ((stored->assigned_groups & group_of(slot)) != 0) {
             orr_slot_set_put(&node->strays.assigned, slot, true);
         }
     }

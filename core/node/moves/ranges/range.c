@@ -199,29 +199,48 @@ orr_range_flush(OrrNode *node, OrrSlotRange range)
     }
 }
 
+/* Keys stay after DELSLOTS, at the shard that had the slots last. Under raft, a release by the
+ * target has the version after that of the move. */
+static bool
+keeps_keys(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRecord *owner)
+{
+    bool has_log = node->context.members->voters_named;
+
+    if (!orr_id_is_none(&owner->shard)) {
+        return orr_id_equal(&owner->shard, orr_range_own_shard(node));
+    }
+    if (move->view.imports) {
+        return has_log ? owner->version == move->version + 1 : owner->version > move->version;
+    }
+    return !has_log || owner->version <= move->version || !move->was_handing_over;
+}
+
+/* True if the slots have changed hands once more, so that the other end may have dropped its
+ * copy, too. Under epoch-vote a source keeps its keys until the target has confirmed. */
+static bool
+may_be_last_copy(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRecord *owner)
+{
+    return move->was_handing_over && owner->version > move->version && !move->out.released &&
+           !orr_node_may_lose_data(node) &&
+           (node->context.members->voters_named || !orr_id_equal(&owner->shard, &move->shard));
+}
+
 void
 orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
 {
     g_autoptr(GArray) owners = orr_range_owners(node, move->slots);
-    const OrrId *own = orr_range_own_shard(node);
-    bool has_arrived =
-        !all && move->view.imports && orr_range_count_owned(node, move, own, move->version) > 0;
 
     g_array_set_size(move->round.doomed, 0);
     for (guint i = 0; i < owners->len; i++) {
         const OrrSlotsRecord *owner = &g_array_index(owners, OrrSlotsRecord, i);
-        /* The target may have got these slots, and have given them up by DELSLOTS since. */
-        bool is_newer = owner->version > move->version;
-        bool stays = orr_id_equal(&owner->shard, own) ||
-                     (orr_id_is_none(&owner->shard) && (!move->view.imports || is_newer));
 
-        if (stays && !all) {
+        if (!all && keeps_keys(node, move, owner)) {
             continue;
         }
-        if (has_arrived && is_newer && !orr_id_equal(&owner->shard, &move->shard) &&
-            !orr_node_may_lose_data(node)) {
+        if (!all && may_be_last_copy(node, move, owner)) {
             orr_replication_lose_keys(node->replication, &owner->range, 0, node->out);
-        } else if (move->inherited && !move->view.imports && !all) {
+        }
+        if (move->inherited && !move->view.imports && !all) {
             orr_node_list_other_history(node, &owner->range, node->out);
         }
         if (node->era.kind->moves != NULL) {
@@ -238,6 +257,7 @@ orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
     uint64_t offset = orr_replication_offset(node->replication);
 
     orr_range_end_pause(node, move);
+    move->was_handing_over = move->view.state == ORR_RANGE_HANDING_OVER;
     orr_range_enter(node, move, ORR_RANGE_CLEANING);
     if (move->listed) {
         orr_range_delete(node, move, all);

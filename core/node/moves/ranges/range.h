@@ -90,9 +90,10 @@ typedef struct OrrRangeMove {
     OrrTime accord_at; /* since when the voters are to agree; or 0 */
     bool agreed;
     OrrTime heard_at;
-    OrrTime again_at; /* the last question is repeated */
-    uint64_t sync;    /* the number of the last SYNC */
-    bool stored;      /* the target has answered it */
+    OrrTime again_at;      /* the last question is repeated */
+    uint64_t sync;         /* the number of the last SYNC */
+    bool stored;           /* the target has answered it */
+    bool was_handing_over; /* That state came before CLEANING. */
     OrrRangeBarrier barrier;
     bool merges; /* the shard ran lww when the move began */
     OrrRangeRound round;
