@@ -59,6 +59,9 @@ live_driver_deliver(LiveDriver *self, const OrrEvent *event)
     OrrNow now = live_loop_now();
     OrrStatus status;
 
+    if (self->is_stopping && event->type != ORR_EVENT_STORED) {
+        return ORR_REFUSED;
+    }
     g_assert(!self->stepping); /* whatever is performed answers later, never from inside */
     self->stepping = true;
     orr_effects_clear(self->effects);
@@ -77,6 +80,18 @@ live_driver_flush(LiveDriver *self)
         live_timer_set(self->again, live_loop_now().mono_ns);
     }
     live_files_flush(self->files);
+}
+
+void
+live_driver_stop(LiveDriver *self)
+{
+    self->is_stopping = true;
+    live_files_flush(self->files);
+    if (live_files_idle(self->files)) {
+        live_loop_stop(self->loop);
+    } else {
+        live_timer_set(self->again, live_loop_now().mono_ns + ORR_NS_PER_MS);
+    }
 }
 
 /* Events */

@@ -36,6 +36,7 @@ typedef struct LiveDriver {
     LiveTimer *again;    /* wakes the loop for work that must not wait for an event */
     OrrTime deadline_ns; /* that the timer is set to */
     bool stepping;
+    bool is_stopping; /* The machine gets only the results of its stores. */
 } LiveDriver;
 
 void live_driver_init(LiveDriver *self, LiveLoop *loop, const LiveMachine *machine, void *user);
@@ -47,5 +48,8 @@ void live_driver_clear(LiveDriver *self);
 OrrStatus live_driver_deliver(LiveDriver *self, const OrrEvent *event);
 /* The owner calls this before the loop waits. */
 void live_driver_flush(LiveDriver *self);
+/* The owner calls this after each live_driver_flush() once the machine has left. It stops the
+ * loop when all stores have ended. No client or peer can start another meanwhile. */
+void live_driver_stop(LiveDriver *self);
 
 #endif

@@ -418,6 +418,7 @@ live_files_flush(LiveFiles *files)
         }
         tell_results(files);
     } while ((files->queue->len > 0 || files->done->len > 0) && ++rounds < ROUNDS_MAX);
+    live_files_write(files); /* No answer of the last round may leave before its write. */
     if (files->under_way && files->running.of_crowd) {
         live_loop_hold(files->loop, HOLD_MAX_NS); /* no answer can leave before the sync ends */
     }

@@ -310,8 +310,8 @@ before_wait(void *user)
     }
     live_desk_work(host->desk);
     live_driver_flush(&host->driver);
-    if (host->leaving && !is_handing_over(host) && live_files_idle(host->driver.files)) {
-        live_loop_stop(host->loop);
+    if (host->leaving && !is_handing_over(host)) {
+        live_driver_stop(&host->driver);
     }
 }
 

@@ -184,8 +184,8 @@ before_wait(void *user)
     Host *self = user;
 
     live_driver_flush(&self->driver);
-    if (self->has_left && live_files_idle(self->driver.files)) {
-        live_loop_stop(self->driver.loop);
+    if (self->has_left) {
+        live_driver_stop(&self->driver);
     }
 }
 

@@ -21,6 +21,7 @@ live_scripts = {
   'live_ipv6.py': 90,
   'live_kills.py': 300,
   'live_large.py': 120,
+  'live_stop.py': 120,
   'live_loop.py': 60,
   'live_messages.py': 90,
   'live_migrate.py': 90,
