@@ -13,6 +13,7 @@
  * The names of a slot's keys are noted in one go, and each key is written in one go, but for
  * large values, which are kept and not copied. The transfer fails if whole slots go before
  * their turn, because the node would have to copy all their keys at once. */
+#include "base/moment.h"
 #include "data/rdb.h"
 #include "node/clients/bytes_key.h"
 #include "node/clients/command_util.h"
@@ -49,6 +50,7 @@ struct OrrExport {
     GQueue pieces;            /* of Piece */
     GQueue names;             /* of GBytes: the keys of the slot that are to come */
     bool field_expiry;        /* hashes are written with it */
+    int64_t wall_ahead_ms;    /* The file has deadlines by the clock of the host. */
     const char *failure;      /* why the file cannot be completed; or NULL */
     size_t put_size;          /* bytes of all values so far, with their names */
     size_t early_size;        /* bytes that changes have added, less those sent since */
@@ -113,7 +115,8 @@ put_field(const OrrValue *field, void *context)
     orr_rdb_put_string(room(export), field->key);
     put_value(export, field);
     if (export->field_expiry) {
-        orr_rdb_put_expiry(room(export), field->field_expire_ms);
+        orr_rdb_put_expiry(room(export),
+                           orr_expiry_shift(field->field_expire_ms, export->wall_ahead_ms));
     }
     return true;
 }
@@ -143,7 +146,8 @@ put_key(const OrrNode *node, OrrExport *export, const OrrValue *value)
         }
     }
     if (value->expire_ms != ORR_EXPIRE_NEVER) {
-        uint64_t expire_ms = GUINT64_TO_LE((uint64_t)value->expire_ms);
+        uint64_t expire_ms =
+            GUINT64_TO_LE((uint64_t)orr_expiry_shift(value->expire_ms, export->wall_ahead_ms));
 
         put_byte(export, OPCODE_EXPIRE_MS);
         g_byte_array_append(room(export), (const guint8 *)&expire_ms, sizeof expire_ms);
@@ -405,6 +409,7 @@ run_sync(OrrCommandContext *context)
         return;
     }
     export = client->export = begin_export(orr_command_node(context));
+    export->wall_ahead_ms = context->wall_ahead_ms;
     /* Older tools can read the file unless fields expire. */
     export->field_expiry = orr_keyspace_count_expiring_fields(context->keyspace) > 0;
     g_byte_array_append(room(export), export->field_expiry ? VALKEY_9 : HEAD, sizeof HEAD);

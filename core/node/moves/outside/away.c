@@ -90,7 +90,7 @@ orr_away_takes_from(const OrrNode *node, OrrSlotRange range)
         const OrrAway *away = g_ptr_array_index(node->moves->away, i);
         uint16_t slot = orr_cell_name(cell_of(away, 0)).slot;
 
-        if (!away->copy && range.first <= slot && slot <= range.last) {
+        if (range.first <= slot && slot <= range.last) {
             return true;
         }
     }

@@ -40,7 +40,7 @@ void orr_away_free(gpointer away);
 OrrMigrateStatus orr_away_begin(OrrNode *node, const OrrMigrate *wish, OrrEffects *out);
 void orr_away_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_away_deadline(const OrrNode *node);
-/* True if a MIGRATE without COPY has yet to delete keys of one of these slots. */
+/* True if a MIGRATE has yet to read or delete keys of one of these slots. */
 bool orr_away_takes_from(const OrrNode *node, OrrSlotRange range);
 /* They end, and what has not gone stays. */
 void orr_away_drop_all(OrrNode *node);
