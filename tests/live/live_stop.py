@@ -8,6 +8,7 @@ import shutil
 import socket
 import sys
 import tempfile
+import threading
 
 from rigs import live_nodes
 from rigs.checks import check, finish
@@ -30,7 +31,8 @@ def write_until_stopped(node):
                     answers.read(SIZE + 2)
                     counts.append(int(answers.readline()[1:]))
                     if len(counts) == 5:
-                        node.process.terminate()
+                        # The signal must come at any point of the node's loop.
+                        threading.Timer(0.05, node.process.terminate).start()
         except (ConnectionError, ValueError):
             return max(counts)
 
@@ -40,7 +42,7 @@ def main():
     acknowledged = 0
     codes = []
     losses = 0
-    for _ in range(12):
+    for _ in range(20):
         node.start()
         wait_for(lambda: node.get("/readyz")[0] == 200, 60)
         client = TextConnection(node.port)

@@ -291,7 +291,7 @@ test_passwords_are_secrets(void)
 }
 
 static void
-test_a_move_of_the_slot_waits_for_the_answer(void)
+check_that_a_move_waits(bool copies)
 {
     OrrSettings settings = orr_settings_default();
     Box *box = box_new(2, 0, &settings);
@@ -302,7 +302,7 @@ test_a_move_of_the_slot_waits_for_the_answer(void)
     move = g_strdup_printf("CLUSTER MIGRATESLOTS SLOTSRANGE 7629 7629 NODE %.40s",
                            box_command(box, 1, "CLUSTER MYID") + 5);
     T_STR_EQ(box_command(box, 0, "SET k v"), "+OK\r\n");
-    (void)box_command(box, 0, SERVER "k 0 60000");
+    (void)box_command(box, 0, copies ? SERVER "k 0 60000 COPY" : SERVER "k 0 60000");
     T_EQ(box_call(box, 0, ORR_CALL_UP, ""), ORR_OK);
     T_STR_EQ(box_ask(box, 0, move), "+OK\r\n");
     box_run(box, 20 * ORR_NS_PER_S);
@@ -312,8 +312,15 @@ test_a_move_of_the_slot_waits_for_the_answer(void)
     box_run(box, ORR_NS_PER_S);
 
     T_EQ(box_owner(box, 7629), 1);
-    T_STR_EQ(box_command(box, 1, "EXISTS k"), ":0\r\n");
+    T_STR_EQ(box_command(box, 1, "EXISTS k"), copies ? ":1\r\n" : ":0\r\n");
     box_free(box);
+}
+
+static void
+test_a_move_of_the_slot_waits_for_the_answer(void)
+{
+    check_that_a_move_waits(false);
+    check_that_a_move_waits(true);
 }
 
 static const Test tests[] = {
