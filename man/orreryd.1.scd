@@ -115,7 +115,7 @@ same {tag} stay together. The setting must be the same on all nodes from their f
 does not start with the other value.
 
 A client can send *HSET users alice 1* to any node, which forwards it to the owner of _alice_. Commands on all fields or on
-fields of several slots (*HGETALL*, *HLEN*, *HSCAN*; *HSET*, *HMGET* and *HDEL* of many fields), and *DEL*, *EXISTS*, *TYPE*,
+fields of several slots (*HGETALL*, *HLEN*, *HSCAN*; *HSET*, *HMGET* and *HDEL* of many fields), and *DEL*, *EXISTS*, *TOUCH*, *TYPE*,
 *TTL*, *EXPIRE*, *PERSIST*, *DUMP*, *RESTORE* and *COPY* are sent to all shards. They cost a message to each shard, also for
 strings. With _spread-commands: refuse_ they are refused.
 
@@ -129,7 +129,7 @@ Other differences from an ordinary hash:
 - *RENAME* is refused, because repeating it after a partial failure would lose fields. Use *COPY*, then *DEL*.
 - *SET* or *RENAME* to the name of such a hash does not delete the hash, and *HSET* on the name of a string is refused only for fields of
   the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL* and *DUMP* answer WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.
-- *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
+- *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot, and see no others.
   A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise
   such a command finds no key. *WATCH* sees only the fields that its node has.
 - A command for a node under *CLIENT PAUSE* waits for 5 s or _node-timeout_, whichever is less, and then fails with IOERR.
@@ -139,10 +139,12 @@ Other differences from an ordinary hash:
 - *CLIENT TRACKING*, and *MIGRATE* to servers outside the cluster, are refused. Instead of *MIGRATE* use *DUMP* here and
   *RESTORE* there.
 - A command of more than 4 MiB that another node would have to run is refused, and so is one with fields of more than 4,096
-  slots.
+  slots. For *HMGET* each field counts, and for *DEL* and *EXISTS* each key on each shard.
+- *HSCAN* returns the whole hash. Commands fail with IOERR while more than 256 MiB of answers wait on the link between two nodes.
 - When a shard gets its first field of a hash, it learns of the hash's expiry a moment later. Its fields get no expiry until the
   next *EXPIRE* if the node fails or the slot moves in that moment, or if no older field can be reached: they are all deleted by then,
-  or their shards are down for ten node timeouts, for 50 s, or past the deadline.
+  or their shards are down for ten node timeouts, for 50 s, or past the deadline. A node asks about 64 hashes at a time, so any shard
+  that is down delays the others, and it does not ask while 65,536 new hashes wait.
 - With _replication: lww_, *EXPIRE* and *PERSIST* of a hash need an answer from every member of every shard.
 
 # SECURITY

@@ -154,6 +154,7 @@ core_tests = {
     'sessions',
     'transactions',
     'forward',
+    'forward_expiry',
     'conversations',
     'conversations_random',
     'transcripts',

@@ -28,6 +28,7 @@ struct OrrAsked {
     OrrVersion version; /* of the object; another one is another hash */
     uint16_t slot;      /* of the object that was the node's first */
     unsigned tries;
+    OrrTime delay_ns;  /* The next question waits this long. */
     bool is_outdated;  /* The expiry has been changed since the question left. */
     bool is_cancelled; /* PERSIST has reached this node since. */
 };
@@ -82,6 +83,11 @@ begin_some(OrrNode *node)
 
         forward->asked = asked;
         orr_forward_add_shards(node, forward, words, G_N_ELEMENTS(words), 0);
+        forward->until += asked->delay_ns;
+        for (guint i = 0; i < forward->parts->len; i++) {
+            ((OrrForwardPart *)g_ptr_array_index(forward->parts, i))->again_at =
+                node->now.mono_ns + asked->delay_ns;
+        }
         g_ptr_array_add(node->forward.list, forward);
         expiries->under_way++;
     }
@@ -179,8 +185,27 @@ orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key)
     }
 }
 
-static void
-apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms, int64_t wall_ahead_ms)
+/* The fields that came after the first have not asked. Returns false if none needs an answer.
+ */
+static bool
+choose_other_part(const OrrNode *node, OrrAsked *asked)
+{
+    uint32_t slot = orr_keyspace_next_part(node->keyspace, key_of(asked), 0);
+    OrrValue value;
+
+    if (slot == ORR_SLOT_COUNT ||
+        orr_keyspace_get(node->keyspace, (uint16_t)slot, key_of(asked), ORR_ANY_TIME, &value) !=
+            ORR_OK) {
+        return false;
+    }
+    asked->slot = (uint16_t)slot;
+    asked->version = value.version;
+    return value.expire_ms == ORR_EXPIRE_NEVER;
+}
+
+/* Returns false if the question must be asked again, as while writes are paused. */
+static bool
+apply(OrrNode *node, OrrAsked *asked, int64_t expire_ms, int64_t wall_ahead_ms)
 {
     g_autoptr(GByteArray) answer = g_byte_array_new();
     g_autoptr(GBytes) words = NULL;
@@ -193,9 +218,11 @@ apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms, int64_t wall_ahea
     const void *data;
 
     if (orr_keyspace_get(node->keyspace, asked->slot, args[1], ORR_ANY_TIME, &value) !=
-            ORR_OK ||
-        value.version != asked->version) {
-        return;
+        ORR_OK) {
+        return !choose_other_part(node, asked);
+    }
+    if (value.version != asked->version) {
+        return true;
     }
     words = orr_forward_encode(args, G_N_ELEMENTS(args));
     data = g_bytes_get_data(words, &size);
@@ -205,6 +232,8 @@ apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms, int64_t wall_ahea
                    .flags = ORR_FORWARD_ALL | ORR_FORWARD_TIMED | ORR_FORWARD_ONLY_FIELDS,
                    .body = orr_bytes(data, size)},
         answer);
+    asked->delay_ns = MAX(2 * asked->delay_ns, STRAGGLER_WAIT);
+    return answer->len == 0 || answer->data[0] != '-';
 }
 
 /* Sets the latest expiry that a shard has named, or 0. Returns true if that decides the
@@ -249,14 +278,12 @@ orr_expiry_answered(OrrNode *node, OrrForward *forward)
     bool known = read_answers(forward, &expire_ms);
 
     node->forward.expiries->under_way--;
-    known &= !asked->is_outdated;
+    known = known && !asked->is_outdated &&
+            (expire_ms == 0 || apply(node, asked, expire_ms, forward->wall_ahead_ms));
     if (!known && !asked->is_cancelled && ++asked->tries < TRIES_MAX) {
         asked->is_outdated = false;
         add(node, asked);
     } else {
-        if (known && expire_ms > 0) {
-            apply(node, asked, expire_ms, forward->wall_ahead_ms);
-        }
         free_asked(asked);
     }
     begin_some(node);

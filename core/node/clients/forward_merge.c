@@ -23,7 +23,7 @@ orr_merge_kind(const OrrCommand *command)
         {"expiretime", ORR_MERGE_MAX}, {"pexpiretime", ORR_MERGE_MAX},
         {"copy", ORR_MERGE_MAX},       {"restore", ORR_MERGE_STATUS},
         {"dump", ORR_MERGE_DUMP},      {"rename", ORR_MERGE_STATUS},
-        {"renamenx", ORR_MERGE_MAX},
+        {"renamenx", ORR_MERGE_MAX},   {"touch", ORR_MERGE_MAX},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(KINDS); i++) {

@@ -356,6 +356,14 @@ orr_whole_delete(OrrCommandContext *context, OrrBytes key)
          slot = orr_whole_next_to_delete(node, key, slot + 1)) {
         orr_emit_delete(context, (uint16_t)slot, key);
     }
+    /* A new field would give its expiry to the expired fields of its slot. */
+    for (uint32_t slot = next_object(node, key, 0);
+         slot < ORR_SLOT_COUNT && node->era.kind->streams;
+         slot = next_object(node, key, slot + 1)) {
+        if (is_served(node, (uint16_t)slot)) {
+            orr_node_expire_key(orr_command_node(context), (uint16_t)slot, key);
+        }
+    }
 }
 
 void

@@ -548,8 +548,6 @@ orr_command_reply_category(OrrReply *reply, OrrBytes category)
     return known;
 }
 
-#define LISTED_KEYS_MAX 1024u
-
 /* COMMAND GETKEYS[ANDFLAGS] and then a whole command. */
 static void
 list_keys(OrrCommandContext *context, bool with_flags)
@@ -557,7 +555,7 @@ list_keys(OrrCommandContext *context, bool with_flags)
     const OrrBytes *args = context->args + 2;
     size_t arg_count = context->arg_count - 2;
     const OrrCommand *command = orr_command_resolve(args, arg_count);
-    size_t words[LISTED_KEYS_MAX];
+    g_autofree size_t *words = g_new(size_t, arg_count);
     size_t count;
 
     if (command == NULL) {
@@ -573,8 +571,7 @@ list_keys(OrrCommandContext *context, bool with_flags)
                         "ERR Invalid number of arguments specified for command");
         return;
     }
-    count = MIN(orr_command_keys(command, args, arg_count, words, G_N_ELEMENTS(words)),
-                G_N_ELEMENTS(words));
+    count = MIN(orr_command_keys(command, args, arg_count, words, arg_count), arg_count);
     if (count == 0) {
         orr_reply_error(context->reply, "ERR Invalid arguments specified for command");
         return;
