@@ -306,7 +306,8 @@ const ConfigSetting config_setting_table[] = {
             "this, its size counts instead"},
     {SIZE("piece-size", NULL, piece_size, 16, 1 * MB), .group = "Data",
      .doc = "Larger values are stored and sent in pieces of this size, so that no other work "
-            "waits for a whole value. Sizes below 1KiB are for tests"},
+            "waits for a whole value. Sizes below 1KiB are for tests, and also slow down "
+            "snapshots, copies and repairs"},
     {SIZE("maxmemory", "maxmemory", maxmemory, 0, 1024 * TB), .group = "Data",
      .doc = "Maximum number of bytes for keys and values; 0: no limit"},
     {WORD("maxmemory-policy", "maxmemory-policy", eviction_words, maxmemory_policy),

@@ -1,4 +1,5 @@
 /* replication_copy.c - the primary sends a full copy of its data to a replica. */
+#include "base/batch.h"
 #include "data/replication_state.h"
 
 #include <glib.h>
@@ -110,13 +111,17 @@ copy_window_open(const OrrReplication *self, const Replica *replica)
 void
 orr_primary_pump_copy(OrrReplication *self, Replica *replica, OrrEffects *out)
 {
+    size_t piece_size = self->config.settings.piece_size;
+
     while (!replica->all_read && replica->sent == self->lineage.offset &&
            copy_window_open(self, replica)) {
         size_t found = 1;
 
-        while (found > 0 && self->chunk_used < ORR_SYNC_CHUNK_SIZE) {
+        while (found > 0 &&
+               self->chunk_used < orr_batch_size(piece_size, ORR_SYNC_CHUNK_SIZE)) {
             found = orr_keyspace_iterate(self->config.keyspace, &replica->cursor,
-                                         ITERATE_BUDGET, gather_record, self);
+                                         orr_batch_size(piece_size, ITERATE_BUDGET),
+                                         gather_record, self);
         }
         send_chunks(self, replica, out);
         if (found == 0 && is_half_written(self)) {

@@ -159,7 +159,7 @@ sweep_hash(OrrLww *self, const Item *head)
         return;
     }
     orr_lww_walk_fields(self, &head->name, check_expired, &expired);
-    if (!expired.must_stay && (expired.count <= PURGE_ITEMS ||
+    if (!expired.must_stay && (expired.count <= self->batch_size ||
                                !orr_lww_purge(self, &head->name, NULL, expired.end))) {
         (void)orr_lww_read_current(self, &head->name);
     }

@@ -302,7 +302,7 @@ want_items(OrrLww *self)
 
     begin_request(self, MESSAGE_WANT);
     for (; self->compare.at < count && wanted < WANTED_OF_SLOT_MAX; self->compare.at++) {
-        if (wanted >= WANTED_MAX &&
+        if (wanted >= self->batch_size / 2 &&
             orr_reconcile_slot(differences[self->compare.at].hash) !=
                 orr_reconcile_slot(differences[self->compare.at - 1].hash)) {
             break;

@@ -121,6 +121,9 @@ void orr_lww_doubt_clock(OrrLww *lww, bool doubts);
 
 /* Removing many items in the background */
 
+#define ORR_LWW_BATCH_SIZE 1024u
+/* Changes the number of items in one step of a purge or a repair. */
+void orr_lww_set_batch_size(OrrLww *lww, size_t size);
 /* Without this, or once it is taken back, all items are removed at once. */
 void orr_lww_allow_purges(OrrLww *lww, bool allowed);
 /* While this is set, a large DELETE or a FLUSH of all slots goes to sink.changed() as it is,

@@ -112,6 +112,7 @@ orr_lww_new(const OrrLwwConfig *config)
     self->peers = g_ptr_array_new_with_free_func(peer_free);
     self->sweep.cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
     self->purge.all = g_ptr_array_new_with_free_func(orr_lww_purge_free);
+    self->batch_size = ORR_LWW_BATCH_SIZE;
     make_buffers(self);
     orr_lww_set(self, config);
     return self;

@@ -42,10 +42,8 @@
 #define BEAT_NS ORR_NS_PER_S          /* between two heartbeats */
 #define HURRY_NS (25 * ORR_NS_PER_MS) /* the same while a member lacks room */
 #define SILENT_NS (3 * ORR_NS_PER_S)  /* after this silence a peer gets only heartbeats */
-#define WANTED_MAX 512u               /* items in one request */
-/* The same if they are of one slot: the peer reads all of a slot for each request. */
+/* A request may name this many items of one slot, because the peer reads that whole slot. */
 #define WANTED_OF_SLOT_MAX 32768u
-#define PURGE_ITEMS 1024u /* removed in one step */
 #define LIVE_HINTS 64u
 
 typedef enum MessageKind {
@@ -265,6 +263,7 @@ struct OrrLww {
         bool allowed;
         bool unlinks;
     } purge;
+    size_t batch_size; /* A step removes this many items, and a request names half as many. */
 
     struct {
         Mark until;  /* Any item may have had a delete up to this mark. */

@@ -144,7 +144,8 @@ orr_lww_purge(OrrLww *self, const OrrLwwName *hash, const Marks *writes, Mark un
     Purge *purge;
 
     if (!self->purge.allowed || self->purge.all->len >= PURGES_MAX ||
-        (hash != NULL ? orr_lww_count_fields(self, hash) : self->view.keys) <= PURGE_ITEMS) {
+        (hash != NULL ? orr_lww_count_fields(self, hash) : self->view.keys) <=
+            self->batch_size) {
         return false;
     }
     purge = add_purge(self, hash, until);
@@ -209,11 +210,11 @@ orr_lww_purge_step(OrrLww *self)
     Purge *purge = purge_at(self, 0);
 
     if (purge->key == NULL) {
-        orr_lww_walk(self, &purge->items, PURGE_ITEMS, orr_lww_list_valued, names);
+        orr_lww_walk(self, &purge->items, self->batch_size, orr_lww_list_valued, names);
     } else {
         OrrLwwName hash = name_of(purge);
 
-        purge->fields = orr_lww_walk_some_fields(self, &hash, purge->fields, PURGE_ITEMS,
+        purge->fields = orr_lww_walk_some_fields(self, &hash, purge->fields, self->batch_size,
                                                  orr_lww_list_valued, names);
     }
     orr_lww_each(self, names, remove_purged, NULL);
@@ -225,6 +226,12 @@ orr_lww_purge_step(OrrLww *self)
     if (self->purge.all->len == 0) {
         self->purge.end = MIN(self->purge.end, orr_lww_position(self));
     }
+}
+
+void
+orr_lww_set_batch_size(OrrLww *lww, size_t size)
+{
+    lww->batch_size = MAX(size, 2);
 }
 
 void

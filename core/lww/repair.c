@@ -244,7 +244,7 @@ put_slot(Repair *self, OrrLww *lww, size_t end)
         if (self->names->len > 0) {
             put_names(self, lww, end);
         } else if (!self->cursor.done) {
-            orr_lww_walk(lww, &self->cursor, WANTED_MAX, list_item, self);
+            orr_lww_walk(lww, &self->cursor, lww->batch_size / 2, list_item, self);
         } else if (self->was_interrupted
                        ? self->pass < PASSES_MAX
                        : self->pass == 1 && self->hashes->len == WANTED_OF_SLOT_MAX) {

@@ -1,4 +1,5 @@
 /* data_files.c - the node writes its log and its snapshots, and replaces a failed log. */
+#include "base/batch.h"
 #include "base/like.h"
 #include "data/log_node.h"
 #include "data/replication_node.h"
@@ -356,7 +357,8 @@ orr_node_snapshot_time(OrrNode *node, OrrEffects *out)
     if (orr_log_snapshotting(node->data.log) && node->data.save.op == 0) {
         uint64_t op = orr_gate_next_op(node->gate);
 
-        if (orr_log_write_records(node->data.log, node->era.kind->snapshot(node), 1000, op,
+        if (orr_log_write_records(node->data.log, node->era.kind->snapshot(node),
+                                  orr_batch_size(node->config.settings.piece_size, 1000), op,
                                   out)) {
             node->data.save.op = op;
             (void)orr_gate_hold(node->gate, op, on_snapshot_log_stored, node, op);

@@ -1,10 +1,9 @@
 /* write.c - a write's way: a version, the keyspace, the log, the replicas. */
+#include "base/batch.h"
 #include "data/group_parts.h"
 #include "node/data/large.h"
 #include "node/data/spread.h"
 #include "node/internal.h"
-
-#define TINY_PIECE_SIZE 1024u /* A smaller `piece-size` is meant for tests. */
 
 static void
 pass_on(OrrNode *node, OrrBytes record, OrrEffects *out)
@@ -66,8 +65,8 @@ group_size_max(const OrrNode *node)
 {
     size_t piece_size = node->config.settings.piece_size;
 
-    return piece_size < TINY_PIECE_SIZE && !node->data.group.measured ? piece_size
-                                                                      : ORR_GROUP_SIZE_MAX;
+    return piece_size < ORR_TINY_PIECE_SIZE && !node->data.group.measured ? piece_size
+                                                                          : ORR_GROUP_SIZE_MAX;
 }
 
 /* Into the group under way; what does not fit it begins another. */

@@ -4,6 +4,7 @@
  * in a list; at the end of the step, the present value of that name is imported again. Nothing
  * of this is logged: recovery converts the same data to the same items.
  */
+#include "base/batch.h"
 #include "node/lww/inside.h"
 
 #define AT_ONCE 1000u /* records */
@@ -258,7 +259,9 @@ orr_prepare_step(OrrNode *node)
     }
     import_written(self);
     if (node->now.mono_ns >= orr_prepare_deadline(node)) {
-        (void)orr_keyspace_iterate(self->source, &self->cursor, AT_ONCE, import, self);
+        (void)orr_keyspace_iterate(self->source, &self->cursor,
+                                   orr_batch_size(node->config.settings.piece_size, AT_ONCE),
+                                   import, self);
         self->step_at = node->now.mono_ns + PAUSE;
     }
     if (self->too_large->len > 0) {

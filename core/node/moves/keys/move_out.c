@@ -2,6 +2,7 @@
  * arrived. */
 #include "node/moves/keys/move.h"
 
+#include "base/batch.h"
 #include "wire/bytes.h"
 
 void
@@ -131,7 +132,8 @@ read_more(OrrNode *node, OrrTransfer *transfer)
 {
     g_byte_array_set_size(transfer->buffer, 0);
     transfer->taken = 0;
-    while (transfer->buffer->len < ORR_MOVE_CHUNK_SIZE &&
+    while (transfer->buffer->len <
+               orr_batch_size(node->config.settings.piece_size, ORR_MOVE_CHUNK_SIZE) &&
            (transfer->cell < transfer->cells->len || transfer->loads->len > 0)) {
         if (transfer->loads->len > 0) {
             orr_loads_tell(transfer, node->config.settings.piece_size);

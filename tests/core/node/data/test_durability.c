@@ -35,7 +35,7 @@ boot_with_fresh_copy(void)
     for (int i = 0; i < 500; i++) {
         T_STR_EQ(box_ask(box, PRIMARY, "SET k old"), "+OK\r\n");
     }
-    T_STR_EQ(box_ask(box, PRIMARY, "SETRANGE large 12000000 x"), ":12000001\r\n");
+    T_STR_EQ(box_ask(box, PRIMARY, "SETRANGE large 60000 x"), ":60001\r\n");
     box_boot(box, REPLICA);
     for (int i = 0; i < 20000 && box_view(box, REPLICA).key_count < 2; i++) {
         box_run(box, MS);
