@@ -20,4 +20,7 @@ orr_expiry_shift(int64_t expire_ms, int64_t by_ms)
     return shifted_ms > 0 ? shifted_ms : 1;
 }
 
+/* A hash has this deadline while its fields arrive from another shard. */
+#define ORR_EXPIRE_INCOMPLETE INT64_C(1)
+
 #endif

@@ -1,3 +1,4 @@
+#include "base/moment.h"
 #include "data/keyspace_private.h"
 
 #include <glib.h>
@@ -32,7 +33,9 @@ score_of(const OrrKeyspace *keyspace, OrrEviction policy, const OrrEntry *entry)
     case ORR_EVICTION_VOLATILE_LFU:
         return 255 - orr_keyspace_frequency(keyspace, &value);
     case ORR_EVICTION_VOLATILE_TTL:
-        return (uint64_t)INT64_MAX - (uint64_t)orr_entry_expire_ms(entry);
+        return orr_entry_expire_ms(entry) == ORR_EXPIRE_INCOMPLETE
+                   ? 0
+                   : (uint64_t)INT64_MAX - (uint64_t)orr_entry_expire_ms(entry);
     }
     return 0;
 }

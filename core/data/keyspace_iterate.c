@@ -70,6 +70,35 @@ tell_without_pause(Walk *walk, OrrRecord record)
     tell_name_of_pieces(walk, record);
 }
 
+static int
+compare_offsets(const void *a, const void *b)
+{
+    size_t first = ((const OrrBlobEdit *)a)->offset;
+    size_t second = ((const OrrBlobEdit *)b)->offset;
+
+    return (first > second) - (first < second);
+}
+
+/* Joins parts that are at most `gap` bytes apart. Returns how many remain. */
+static size_t
+join_parts(OrrBlobEdit *parts, size_t count, size_t gap)
+{
+    OrrBlobEdit *last = parts;
+
+    if (count == 0) {
+        return 0;
+    }
+    qsort(parts, count, sizeof *parts, compare_offsets);
+    for (size_t i = 1; i < count; i++) {
+        if (parts[i].offset <= last->offset + last->size + gap) {
+            last->size = MAX(last->size, parts[i].offset + parts[i].size - last->offset);
+        } else {
+            *++last = parts[i];
+        }
+    }
+    return (size_t)(last - parts) + 1;
+}
+
 /* The pieces may lack the edits since `begun`. They get that version then, and the edited parts
  * follow with their present bytes. The last record has the present version. */
 static void
@@ -77,8 +106,13 @@ finish_blob(Walk *walk, OrrRecord record, OrrVersion begun)
 {
     size_t count;
     const OrrBlobEdit *edits = orr_blob_edits_after(record.blob, begun, &count);
+    g_autofree OrrBlobEdit *parts = g_memdup2(edits, count * sizeof *edits);
     OrrVersion present = record.version;
 
+    /* A shorter gap costs less than another record. */
+    count = join_parts(
+        parts, count,
+        orr_record_size(&(OrrRecord){.kind = ORR_RECORD_OVERWRITE, .key = record.key}));
     record.version = count > 0 ? begun : present;
     tell_name_of_pieces(walk, record);
     for (size_t i = 0; i < count; i++) {
@@ -87,9 +121,9 @@ finish_blob(Walk *walk, OrrRecord record, OrrVersion begun)
                                        .slot = record.slot,
                                        .version = i + 1 < count ? edits[i].version : present,
                                        .key = record.key,
-                                       .offset = edits[i].offset,
-                                       .value = orr_bytes(record.value.data + edits[i].offset,
-                                                          edits[i].size)});
+                                       .offset = parts[i].offset,
+                                       .value = orr_bytes(record.value.data + parts[i].offset,
+                                                          parts[i].size)});
     }
     orr_blob_end_copy(record.blob);
 }

@@ -3,6 +3,7 @@
  *
  * A sweep goes through all slots in a second, in parts of bounded work; while it finds many, it
  * goes on without that pause, and so gives back half of the processor at least. */
+#include "base/moment.h"
 #include "node/internal.h"
 
 #define PART 1000u /* buckets looked at, and keys deleted, in one step */

@@ -7,9 +7,6 @@
 
 #include <orrery/node.h>
 
-/* A hash has this deadline while its fields arrive from another shard. */
-#define ORR_EXPIRE_INCOMPLETE INT64_C(1)
-
 #define ORR_OPENING_GROUPS 251u /* A prime, so that slots in even steps spread over all. */
 
 /* What a move of keys, one by one, does with a slot. */

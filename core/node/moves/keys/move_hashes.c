@@ -7,6 +7,7 @@
  *
  * The last record must be newer than all fields, but the copy must not seem newer than the
  * source's (move_check.c). So each field gets the version before its own. */
+#include "base/moment.h"
 #include "node/moves/keys/move.h"
 
 typedef struct HiddenHash {
@@ -32,7 +33,10 @@ orr_in_hide_field(const OrrNode *node, OrrArrival *arrival, GBytes *cell, OrrRec
     record->version = MAX(record->version, 2) - 1;
     hash->newest = MAX(hash->newest, record->version);
     hash->expire_ms = record->expire_ms;
-    hash->field_count++;
+    /* MIGRATE may name a key twice. */
+    hash->field_count +=
+        orr_keyspace_get_field(node->keyspace, record->slot, record->key, record->field,
+                               ORR_ANY_TIME, &(OrrValue){0}) != ORR_OK;
     record->expire_ms = ORR_EXPIRE_INCOMPLETE;
     record->expire_version = 0;
 }

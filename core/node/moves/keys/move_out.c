@@ -61,6 +61,7 @@ orr_node_is_frozen(const OrrNode *node, uint16_t slot, OrrBytes key)
 typedef struct FieldReader {
     OrrTransfer *transfer;
     OrrCellName cell;
+    OrrVersion version; /* After a move, the hash itself is newer than its fields. */
 } FieldReader;
 
 void
@@ -87,7 +88,7 @@ add_field(const OrrValue *field, void *context)
 {
     const FieldReader *reader = context;
     OrrRecord record = {.kind = ORR_RECORD_HASH_FIELD,
-                        .version = field->version,
+                        .version = MAX(field->version, reader->version),
                         .expire_ms = field->expire_ms,
                         .field_expire_ms = field->field_expire_ms,
                         .key = reader->cell.key,
@@ -103,7 +104,6 @@ static void
 read_cell(OrrNode *node, OrrTransfer *transfer)
 {
     OrrCellName cell = orr_cell_name(g_ptr_array_index(transfer->cells, transfer->cell));
-    FieldReader reader = {transfer, cell};
     OrrValue value;
 
     if (orr_keyspace_get(node->keyspace, cell.slot, cell.key, node->context.cluster_ms,
@@ -119,6 +119,8 @@ read_cell(OrrNode *node, OrrTransfer *transfer)
 
         add_value(transfer, &cell, &record);
     } else {
+        FieldReader reader = {transfer, cell, value.version};
+
         transfer->cursor = orr_keyspace_scan_fields(node->keyspace, cell.slot, cell.key,
                                                     transfer->cursor, 64, add_field, &reader);
     }

@@ -1,6 +1,8 @@
 /* Slots that move between shards, step by step. */
 #include "move_rig.h"
 
+#include "node/moves/keys/move.h"
+
 /* Caches of so many bytes. */
 static Box *
 rig_full(size_t maxmemory)
@@ -377,6 +379,26 @@ test_a_replica_shows_no_half_of_a_rollback(void)
     box_free(box);
 }
 
+/* Both ends compare versions after a failover, so a move must not lower them. */
+static void
+test_a_hash_keeps_its_version_through_moves(void)
+{
+    Box *box = rig();
+    OrrCellName cell = {SLOT_NUMBER, orr_bytes_of_string("{b}h")};
+    OrrVersion before = 0;
+    OrrVersion after = 0;
+
+    fill_hash(box, 3);
+    T_TRUE(orr_move_version(box->nodes[SOURCE].node, &cell, &before));
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}h {b}h"), "+OK\r\n");
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), "+OK\r\n");
+
+    T_TRUE(orr_move_version(box->nodes[SOURCE].node, &cell, &after));
+    T_EQ(after, before);
+    box_free(box);
+}
+
 /* A move that is called off at the target ends, and the key is the source's again at once. */
 static void
 test_a_move_is_called_off(void)
@@ -516,6 +538,7 @@ static const Test tests[] = {
     TEST(test_a_write_to_many_keys_waits_for_one_under_way),
     TEST(test_a_large_hash_moves_in_pieces),
     TEST(test_flushing_leaves_no_half),
+    TEST(test_a_hash_keeps_its_version_through_moves),
     TEST(test_a_restart_of_the_target_leaves_no_half),
     TEST(test_a_half_never_replaces_the_whole_hash),
     TEST(test_a_replica_shows_no_half_of_a_rollback),
