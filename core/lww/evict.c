@@ -104,6 +104,20 @@ orr_lww_note_refill(OrrLww *self, Peer *peer)
     self->cache.evicted = false;
 }
 
+OrrStatus
+orr_lww_refill_status(OrrLww *lww, const OrrId *from)
+{
+    const Peer *peer = orr_lww_find_peer(lww, from);
+
+    if (!lww->cache.evicted || (peer != NULL && peer->refilled)) {
+        return ORR_OK;
+    }
+    return peer != NULL && !lww->full && lww_is_in_reach(lww, peer) &&
+                   (peer->asked || lww->compare.stage != COMPARE_NONE)
+               ? ORR_AGAIN
+               : ORR_REFUSED;
+}
+
 /* A member without a limit may stand beside caches. A rebuild from a cache takes the evicted
  * keys for deleted, so that member should never need one. It syncs its log before each message,
  * and the caches wait for it however long it is away. */

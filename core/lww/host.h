@@ -49,6 +49,9 @@ void orr_lww_hurry(OrrLww *lww, OrrNow now);
  * machine. */
 typedef void (*OrrLwwPartFunc)(void *context, const OrrId *from, const OrrLwwName *name);
 void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
+/* Returns ORR_OK if this member has fetched all evicted keys from that peer, ORR_AGAIN while a
+ * comparison may still do so, and otherwise ORR_REFUSED. */
+OrrStatus orr_lww_refill_status(OrrLww *lww, const OrrId *from);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 

@@ -19,8 +19,10 @@ typedef struct Part {
     uint64_t hash;
     GList link; /* in cache.due */
     OrrTime due_at;
-    bool is_last; /* the mate has evicted the hash, too */
-    OrrBytes key; /* its bytes follow, with their size before them */
+    OrrId mate;
+    bool is_large; /* A comparison with that mate must bring the rest. */
+    bool is_last;  /* the mate has evicted the hash, too */
+    OrrBytes key;  /* its bytes follow, with their size before them */
 } Part;
 
 /* Room */
@@ -176,6 +178,7 @@ orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
     orr_put_u32(&body, (uint32_t)key.size);
     *part = (Part){.hash = orr_xxh3(key, 0),
                    .link.data = part,
+                   .mate = *from,
                    .due_at = node->now.mono_ns + PART_WAIT_NS,
                    .key = orr_bytes((uint8_t *)(part + 1) + body.used, key.size)};
     orr_put_bytes(&body, key);
@@ -205,11 +208,20 @@ orr_lww_cache_end_parts(OrrNode *node)
     }
 }
 
+static void
+postpone_part(OrrNode *node, Part *part)
+{
+    GQueue *due = &node->lww.inside->cache.due;
+
+    part->due_at = node->now.mono_ns + PART_WAIT_NS;
+    g_queue_unlink(due, &part->link);
+    g_queue_push_tail_link(due, &part->link);
+}
+
 /* A hash that the policy never evicts is a new one, and whole. */
 static void
 evict_part(OrrNode *node, Part *part)
 {
-    GQueue *due = &node->lww.inside->cache.due;
     OrrValue hash;
     bool stays =
         !is_cache(node) ||
@@ -220,11 +232,9 @@ evict_part(OrrNode *node, Part *part)
 
     if (stays || orr_node_lww_evict(node, part->key)) {
         end_part(node, part);
-        return;
+    } else {
+        postpone_part(node, part);
     }
-    part->due_at = node->now.mono_ns + PART_WAIT_NS;
-    g_queue_unlink(due, &part->link);
-    g_queue_push_tail_link(due, &part->link);
 }
 
 /* With room, a comparison fetches a hash that is too large for one answer. */
@@ -242,7 +252,7 @@ orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions)
     }
     if (versions.size == 0 && !is_full(node)) {
         orr_lww_compare_now(machine, orr_node_lww_now(node));
-        end_part(node, part);
+        part->is_large = true;
         return;
     }
     part->is_last = versions.size > 0 && !orr_lww_export_has_fields(machine, versions);
@@ -261,6 +271,16 @@ orr_lww_cache_time(OrrNode *node)
 
     while ((part = g_queue_peek_head(&node->lww.inside->cache.due)) != NULL &&
            part->due_at <= node->now.mono_ns) {
-        evict_part(node, part);
+        OrrStatus refill = part->is_large
+                               ? orr_lww_refill_status(node->lww.machine, &part->mate)
+                               : ORR_REFUSED;
+
+        if (refill == ORR_OK) {
+            end_part(node, part);
+        } else if (refill == ORR_AGAIN) {
+            postpone_part(node, part);
+        } else {
+            evict_part(node, part);
+        }
     }
 }

@@ -22,12 +22,13 @@
 #include "node/clients/command_util.h"
 #include "node/clients/forward.h"
 #include "node/clients/transaction.h"
+#include "node/lww/evicted_keys.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
-#define BODY_SIZE_MAX (2u << 20)
 #define FOR_WRITE 2u                /* flag of LWW_READ: the keys are evicted */
 #define ONLY_TOKEN 1u               /* flag of LWW_VERSIONS */
+#define TOO_LARGE 2u                /* This flag gives the reason for ONLY_TOKEN. */
 #define REACH_NS (2 * ORR_NS_PER_S) /* two heartbeats of a mate */
 #define SHARD_DIGITS 16u
 #define ERA_DIGITS 8u
@@ -46,6 +47,7 @@ struct OrrReads {
     GArray *answered;    /* of OrrId */
     GByteArray *missing; /* the tokens of those that sent no versions */
     bool one_field;
+    bool was_too_large;  /* A mate has left its versions out because of their size. */
     GByteArray *asked;   /* the question of a write; NULL: a read waits */
     GByteArray *fetched; /* the versions for that write */
 };
@@ -241,20 +243,6 @@ orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text)
 
 /* Asking the mates */
 
-static bool
-put_sized(GByteArray *body, OrrBytes bytes)
-{
-    uint8_t size[4];
-
-    if (body->len + sizeof size + bytes.size > BODY_SIZE_MAX) {
-        return false;
-    }
-    orr_store_u32(size, (uint32_t)bytes.size);
-    g_byte_array_append(body, size, sizeof size);
-    g_byte_array_append(body, bytes.data, (guint)bytes.size);
-    return true;
-}
-
 static void
 ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8_t flags)
 {
@@ -267,6 +255,7 @@ ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8
     end_round(reads);
     reads->round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
     reads->one_field = one_field;
+    reads->was_too_large = false;
     g_array_set_size(reads->answered, 0);
     g_byte_array_set_size(reads->missing, 0);
     question.epoch = reads->round;
@@ -287,9 +276,10 @@ ask_for_read(OrrNode *node, const OrrCommandContext *context)
     bool fit = true;
 
     for (size_t i = 0; i < count && fit; i++) {
-        fit = put_sized(body, context->args[words[i]]);
+        fit = orr_reads_put_sized(body, context->args[words[i]]);
     }
-    fit = fit && (!one_field || put_sized(body, context->args[context->command->field]));
+    fit = fit &&
+          (!one_field || orr_reads_put_sized(body, context->args[context->command->field]));
     ask_mates(node, context->client, fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY, one_field,
               0);
 }
@@ -323,7 +313,7 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
         return; /* it may have lost writes that it has acknowledged */
     }
     orr_node_lww_sync_compound(node, &peer->id);
-    (void)put_sized(body, orr_lww_token(node->lww.machine));
+    (void)orr_reads_put_sized(body, orr_lww_token(node->lww.machine));
     token_end = body->len;
     while (whole && keys.rest.size > 0) {
         OrrBytes key = orr_take_sized(&keys);
@@ -332,9 +322,10 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
                 ? orr_lww_export_field(node->lww.machine, key, orr_take_sized(&keys))
                 : orr_lww_export(node->lww.machine, key);
 
-        whole = !keys.failed && put_sized(body, versions);
+        whole = !keys.failed && orr_reads_put_sized(body, versions);
+        answer.flags = (uint8_t)(whole ? 0 : TOO_LARGE);
     }
-    answer.flags = (uint8_t)(whole ? 0 : ONLY_TOKEN);
+    answer.flags |= (uint8_t)(whole ? 0 : ONLY_TOKEN);
     answer.body = orr_bytes(body->data, whole ? body->len : token_end);
     orr_node_lww_send(node, &peer->id, ORR_MESSAGE_LWW_VERSIONS, answer);
 }
@@ -390,6 +381,7 @@ on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
     } else {
         merged = merged && absorb(node, reads, &peer->id, reader.rest);
     }
+    reads->was_too_large |= (answer->flags & TOO_LARGE) != 0;
     join(machine, merged ? reads->seen : reads->missing, token);
     g_array_append_val(reads->answered, peer->id);
     orr_node_unpark(node);
@@ -434,112 +426,6 @@ answers_needed(const OrrNode *node, const OrrCommandContext *context)
     return level == ORR_READ_ALL ? mates : (mates + 1) / 2;
 }
 
-/* The keys of a command, or of a transaction, that eviction concerns. */
-typedef struct Evicted {
-    GByteArray *absent; /* the question for the keys that are written and not here; or NULL */
-    bool one_field;
-    bool needs_them; /* some command is no delete */
-    bool has_part;
-} Evicted;
-
-/* True if neither the effect nor the reply of a write depends on the old value. */
-static bool
-overwrites(const OrrCommand *command, const OrrBytes *args, size_t count)
-{
-    if (strcmp(command->name, "set") == 0) {
-        return count == 3 ||
-               (count == 5 && (orr_arg_is(args[3], "ex") || orr_arg_is(args[3], "px") ||
-                               orr_arg_is(args[3], "exat") || orr_arg_is(args[3], "pxat")));
-    }
-    return strcmp(command->name, "setex") == 0 || strcmp(command->name, "psetex") == 0 ||
-           strcmp(command->name, "mset") == 0;
-}
-
-static void
-add_absent(Evicted *evicted, OrrBytes name)
-{
-    if (evicted->absent == NULL) {
-        evicted->absent = g_byte_array_new();
-    }
-    (void)put_sized(evicted->absent, name);
-}
-
-static void
-check_keys(const OrrNode *node, const OrrCommand *command, const OrrBytes *args, size_t count,
-           Evicted *evicted)
-{
-    bool deletes = strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
-    bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
-    g_autofree size_t *words = NULL;
-    OrrValue value;
-
-    if (writes ? overwrites(command, args, count) : node->lww.inside->cache.due.length == 0) {
-        return;
-    }
-    words = g_new(size_t, count);
-    for (size_t i = orr_command_keys(command, args, count, words, count); i-- > 0;) {
-        OrrBytes key = args[words[i]];
-
-        evicted->has_part |= !deletes && orr_lww_cache_is_part(node, key);
-        if (writes && orr_keyspace_get(node->keyspace, orr_slot_of_key(key), key, ORR_ANY_TIME,
-                                       &value) != ORR_OK) {
-            add_absent(evicted, key);
-            evicted->needs_them |= !deletes;
-        }
-    }
-}
-
-static void
-check_spread_fields(const OrrNode *node, const OrrCommandContext *context, Evicted *evicted)
-{
-    const OrrCommand *command = context->command;
-    size_t step = command->field_step > 0 ? (size_t)command->field_step : context->arg_count;
-    size_t first = command->field > 0 ? (size_t)command->field : 4;
-    OrrValue value;
-
-    while (command->field == ORR_FIELDS_NAMED && first < context->arg_count &&
-           !orr_arg_is(context->args[first - 2], "fields")) {
-        first++;
-    }
-    evicted->one_field = true;
-    for (size_t i = first; i < context->arg_count; i += step) {
-        if (orr_keyspace_get_field(node->keyspace, orr_slot_of_key(context->args[i]),
-                                   context->args[1], context->args[i], ORR_ANY_TIME,
-                                   &value) != ORR_OK) {
-            add_absent(evicted, context->args[1]);
-            add_absent(evicted, context->args[i]);
-        }
-    }
-}
-
-/* A transaction fetches its keys at EXEC, but spread fields when their commands are queued. */
-static Evicted
-find_evicted(const OrrNode *node, const OrrCommandContext *context)
-{
-    bool spread = node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
-    const OrrClient *client = context->client;
-    const OrrCommand *command = context->command;
-    Evicted evicted = {0};
-
-    if (!orr_lww_has_evicted(node->lww.machine) || orr_forward_is_guest(node, client)) {
-        return evicted;
-    }
-    if (spread && command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0) {
-        check_spread_fields(node, context, &evicted);
-    } else if (!orr_transaction_is_open(client)) {
-        check_keys(node, command, context->args, context->arg_count, &evicted);
-    } else if (orr_transaction_is_exec(command)) {
-        for (guint i = 0; i < client->transaction->queue->len; i++) {
-            const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
-
-            if (!spread || queued->command->field == 0) {
-                check_keys(node, queued->command, queued->args, queued->arg_count, &evicted);
-            }
-        }
-    }
-    return evicted;
-}
-
 /* A member that has just started may not have had a heartbeat of a mate yet. */
 static bool
 is_in_reach(const OrrNode *node, const OrrLwwPeerView *peer)
@@ -571,7 +457,7 @@ expects_answer(const OrrNode *node, const OrrReads *reads)
 
 /* Returns true while the write should wait for answers. */
 static bool
-fetch_evicted(OrrNode *node, OrrClient *client, const Evicted *evicted)
+fetch_evicted(OrrNode *node, OrrClient *client, const OrrEvicted *evicted)
 {
     OrrBytes question = orr_array_bytes(evicted->absent);
     OrrReads *reads = client->reads;
@@ -658,7 +544,7 @@ bool
 orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
 {
     OrrClient *client = context->client;
-    Evicted evicted = find_evicted(node, context);
+    OrrEvicted evicted = orr_evicted_find(node, context);
     g_autoptr(GByteArray) absent = evicted.absent;
     guint needed = answers_needed(node, context);
     const char *error;
@@ -683,6 +569,10 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
             error = "ERR this member has evicted the key, and cannot fetch more than 2 MiB: "
                     "write it at another member, or delete it";
         }
+    }
+    if (error == NULL && needed > 0 && reads->was_too_large && orr_evicted_any(node, context)) {
+        error = "ERR this member may have evicted a key, and cannot fetch more than 2 MiB: "
+                "read less at once, or at another member";
     }
     end_round(reads);
     if (error != NULL) {

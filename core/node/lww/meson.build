@@ -5,6 +5,7 @@ core_sources += files(
   'client_reads.c',
   'conflict_log.c',
   'era.c',
+  'evicted_keys.c',
   'kind.c',
   'lww_node.c',
   'moves.c',

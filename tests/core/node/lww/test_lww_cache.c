@@ -411,14 +411,46 @@ test_eviction_keeps_up_with_mates(void)
     box_free(box);
 }
 
+/* The hash is too large for one answer, so only a comparison can fetch it again. */
+static void
+test_a_part_of_a_large_hash_is_not_the_whole(void)
+{
+    Box *box = boot_caches(1);
+
+    for (int i = 0; i < 50; i++) {
+        T_STR_EQ(say(box, 1, "HSET {t}h %d %050000d", i, 0), "1");
+    }
+    (void)flood(box, 1, "");
+    T_STR_EQ(await(box, 0, "EXISTS {t}h"), "0");
+    T_HAS(say(box, 0, "LWW READ ALL;HLEN {t}h"), "-ERR this member may have evicted");
+    box->nodes[0].config.settings.maxmemory = 64u << 20;
+    box->nodes[0].config.settings.lww_compare_rate = 1u << 20;
+    restart(box, 0);
+    T_STR_EQ(say(box, 1, "HSET {t}h new 1"), "1");
+    for (int i = 0; i < 1000 && strcmp(await(box, 0, "RENAME {t}h {t}g"), "OK") != 0; i++) {
+    }
+    box_run(box, 8 * SECOND);
+
+    T_STR_EQ(say(box, 1, "HLEN {t}g"), "51");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
-    TEST(test_eviction_is_no_delete),          TEST(test_flushall_of_evicted_keys),
-    TEST(test_a_fetch_does_not_undo_flushall), TEST(test_eviction_keeps_up_with_mates),
-    TEST(test_writes_see_evicted_keys),        TEST(test_writes_to_evicted_keys_behind_a_cut),
-    TEST(test_a_part_is_not_the_whole),        TEST(test_delete_of_an_evicted_spread_hash),
-    TEST(test_copy_replaces_evicted_fields),   TEST(test_new_expiry_reaches_evicted_fields),
-    TEST(test_a_large_evicted_hash),           TEST(test_a_cache_stays_writable),
-    TEST(test_caches_wait_for_a_full_copy),    TEST(test_random_writes_answer_as_one_server),
+    TEST(test_a_part_of_a_large_hash_is_not_the_whole),
+    TEST(test_eviction_is_no_delete),
+    TEST(test_flushall_of_evicted_keys),
+    TEST(test_a_fetch_does_not_undo_flushall),
+    TEST(test_eviction_keeps_up_with_mates),
+    TEST(test_writes_see_evicted_keys),
+    TEST(test_writes_to_evicted_keys_behind_a_cut),
+    TEST(test_a_part_is_not_the_whole),
+    TEST(test_delete_of_an_evicted_spread_hash),
+    TEST(test_copy_replaces_evicted_fields),
+    TEST(test_new_expiry_reaches_evicted_fields),
+    TEST(test_a_large_evicted_hash),
+    TEST(test_a_cache_stays_writable),
+    TEST(test_caches_wait_for_a_full_copy),
+    TEST(test_random_writes_answer_as_one_server),
 };
 
 int

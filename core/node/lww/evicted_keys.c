@@ -1,0 +1,138 @@
+#include "node/lww/evicted_keys.h"
+
+#include "node/clients/command_util.h"
+#include "node/clients/forward.h"
+#include "node/clients/transaction.h"
+#include "node/lww/inside.h"
+#include "wire/bytes.h"
+
+#define BODY_SIZE_MAX (2u << 20)
+
+bool
+orr_reads_put_sized(GByteArray *body, OrrBytes bytes)
+{
+    uint8_t size[4];
+
+    if (body->len + sizeof size + bytes.size > BODY_SIZE_MAX) {
+        return false;
+    }
+    orr_store_u32(size, (uint32_t)bytes.size);
+    g_byte_array_append(body, size, sizeof size);
+    g_byte_array_append(body, bytes.data, (guint)bytes.size);
+    return true;
+}
+
+/* True if neither the effect nor the reply of a write depends on the old value. */
+static bool
+overwrites(const OrrCommand *command, const OrrBytes *args, size_t count)
+{
+    if (strcmp(command->name, "set") == 0) {
+        return count == 3 ||
+               (count == 5 && (orr_arg_is(args[3], "ex") || orr_arg_is(args[3], "px") ||
+                               orr_arg_is(args[3], "exat") || orr_arg_is(args[3], "pxat")));
+    }
+    return strcmp(command->name, "setex") == 0 || strcmp(command->name, "psetex") == 0 ||
+           strcmp(command->name, "mset") == 0;
+}
+
+static void
+add_absent(OrrEvicted *evicted, OrrBytes name)
+{
+    if (evicted->absent == NULL) {
+        evicted->absent = g_byte_array_new();
+    }
+    (void)orr_reads_put_sized(evicted->absent, name);
+}
+
+static void
+check_keys(const OrrNode *node, const OrrCommand *command, const OrrBytes *args, size_t count,
+           OrrEvicted *evicted)
+{
+    bool deletes = strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
+    bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
+    g_autofree size_t *words = NULL;
+    OrrValue value;
+
+    if (writes ? overwrites(command, args, count) : node->lww.inside->cache.due.length == 0) {
+        return;
+    }
+    words = g_new(size_t, count);
+    for (size_t i = orr_command_keys(command, args, count, words, count); i-- > 0;) {
+        OrrBytes key = args[words[i]];
+
+        evicted->has_part |= !deletes && orr_lww_cache_is_part(node, key);
+        if (writes && orr_keyspace_get(node->keyspace, orr_slot_of_key(key), key, ORR_ANY_TIME,
+                                       &value) != ORR_OK) {
+            add_absent(evicted, key);
+            evicted->needs_them |= !deletes;
+        }
+    }
+}
+
+static void
+check_spread_fields(const OrrNode *node, const OrrCommandContext *context, OrrEvicted *evicted)
+{
+    const OrrCommand *command = context->command;
+    size_t step = command->field_step > 0 ? (size_t)command->field_step : context->arg_count;
+    size_t first = command->field > 0 ? (size_t)command->field : 4;
+    OrrValue value;
+
+    while (command->field == ORR_FIELDS_NAMED && first < context->arg_count &&
+           !orr_arg_is(context->args[first - 2], "fields")) {
+        first++;
+    }
+    evicted->one_field = true;
+    for (size_t i = first; i < context->arg_count; i += step) {
+        if (orr_keyspace_get_field(node->keyspace, orr_slot_of_key(context->args[i]),
+                                   context->args[1], context->args[i], ORR_ANY_TIME,
+                                   &value) != ORR_OK) {
+            add_absent(evicted, context->args[1]);
+            add_absent(evicted, context->args[i]);
+        }
+    }
+}
+
+/* A transaction fetches its keys at EXEC, but spread fields when their commands are queued. */
+OrrEvicted
+orr_evicted_find(const OrrNode *node, const OrrCommandContext *context)
+{
+    bool spread = node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
+    const OrrClient *client = context->client;
+    const OrrCommand *command = context->command;
+    OrrEvicted evicted = {0};
+
+    if (!orr_lww_has_evicted(node->lww.machine) || orr_forward_is_guest(node, client)) {
+        return evicted;
+    }
+    if (spread && command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0) {
+        check_spread_fields(node, context, &evicted);
+    } else if (!orr_transaction_is_open(client)) {
+        check_keys(node, command, context->args, context->arg_count, &evicted);
+    } else if (orr_transaction_is_exec(command)) {
+        for (guint i = 0; i < client->transaction->queue->len; i++) {
+            const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+
+            if (!spread || queued->command->field == 0) {
+                check_keys(node, queued->command, queued->args, queued->arg_count, &evicted);
+            }
+        }
+    }
+    return evicted;
+}
+
+bool
+orr_evicted_any(const OrrNode *node, const OrrCommandContext *context)
+{
+    g_autofree size_t *words = g_new(size_t, context->arg_count);
+    size_t count = orr_command_keys(context->command, context->args, context->arg_count, words,
+                                    context->arg_count);
+    OrrValue value;
+
+    for (size_t i = 0; i < count && orr_lww_has_evicted(node->lww.machine); i++) {
+        if (orr_keyspace_get(node->keyspace, context->slot, context->args[words[i]],
+                             ORR_ANY_TIME, &value) != ORR_OK) {
+            return true;
+        }
+    }
+    return false;
+}

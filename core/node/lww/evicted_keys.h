@@ -1,0 +1,22 @@
+/* evicted_keys.h - the keys of a command that a member of lww may have evicted. */
+#ifndef ORR_NODE_LWW_EVICTED_KEYS_H
+#define ORR_NODE_LWW_EVICTED_KEYS_H
+
+#include "node/lww/client_lww.h"
+
+/* The keys of a command, or of a transaction, that eviction concerns. */
+typedef struct OrrEvicted {
+    GByteArray *absent; /* the question for the keys that are written and not here; or NULL */
+    bool one_field;
+    bool needs_them; /* some command is no delete */
+    bool has_part;
+} OrrEvicted;
+
+OrrEvicted orr_evicted_find(const OrrNode *node, const OrrCommandContext *context);
+/* True if the member has evicted keys, and lacks one that the command names. */
+bool orr_evicted_any(const OrrNode *node, const OrrCommandContext *context);
+
+/* Appends the size and the bytes to a question or an answer, unless that would exceed 2 MiB. */
+bool orr_reads_put_sized(GByteArray *body, OrrBytes bytes);
+
+#endif
