@@ -9,11 +9,14 @@
 
 #define ORR_TINY_PIECE_SIZE 1024u /* A smaller `piece-size` is meant for tests. */
 
-/* With pieces of 64 bytes, a step of 1,000 records has 2. */
+/* With pieces of 64 bytes, a step of 1,000 records has 2. It grows with the bytes of all
+ * `data`, so that the work still ends in a few hundred steps. */
 static inline size_t
-orr_batch_size(size_t piece_size, size_t usual)
+orr_batch_size(size_t piece_size, size_t data, size_t usual)
 {
-    return piece_size < ORR_TINY_PIECE_SIZE ? (usual * piece_size + 32767) / 32768 : usual;
+    size_t tiny = (usual * (piece_size + data / 512) + 32767) / 32768;
+
+    return piece_size < ORR_TINY_PIECE_SIZE && tiny < usual ? tiny : usual;
 }
 
 #endif

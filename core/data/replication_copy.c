@@ -112,15 +112,16 @@ void
 orr_primary_pump_copy(OrrReplication *self, Replica *replica, OrrEffects *out)
 {
     size_t piece_size = self->config.settings.piece_size;
+    size_t data = orr_keyspace_used(self->config.keyspace);
 
     while (!replica->all_read && replica->sent == self->lineage.offset &&
            copy_window_open(self, replica)) {
         size_t found = 1;
 
         while (found > 0 &&
-               self->chunk_used < orr_batch_size(piece_size, ORR_SYNC_CHUNK_SIZE)) {
+               self->chunk_used < orr_batch_size(piece_size, data, ORR_SYNC_CHUNK_SIZE)) {
             found = orr_keyspace_iterate(self->config.keyspace, &replica->cursor,
-                                         orr_batch_size(piece_size, ITERATE_BUDGET),
+                                         orr_batch_size(piece_size, data, ITERATE_BUDGET),
                                          gather_record, self);
         }
         send_chunks(self, replica, out);

@@ -413,7 +413,7 @@ static bool
 awaits_snapshot(const OrrNode *node)
 {
     return G_UNLIKELY(node->data.log_file.restarting) && orr_node_is_primary(node) &&
-           !node->data.disk_failed && !orr_node_may_lose_data(node) &&
+           orr_node_is_storing_copy(node) &&
            node->config.settings.appendfsync != ORR_APPENDFSYNC_NO;
 }
 

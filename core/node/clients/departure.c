@@ -3,8 +3,8 @@
  * A member first marks itself as leaving, and then asks the others whether they stay. So of two
  * that leave at once, at least one hears of the other. A replica gives way to its primary,
  * whose clients are paused: it withdraws its mark, and asks anew. A replica that nobody has
- * asked need not ask its primary, which cannot count on it yet. Under lww the heartbeats carry
- * the same mark.
+ * asked need not ask its primary, which cannot count on it yet, unless that was elected with a
+ * copy that it may still be storing. Under lww the heartbeats carry the same mark.
  *
  * The question is a QUIESCE with the flag ORR_QUIESCE_ASKS_MATE. `version` is the time of the
  * asker's mark. */
@@ -69,8 +69,8 @@ orr_departure_of_replica(OrrNode *node)
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         if (orr_keyspace_count(node->keyspace) > 0 && orr_copies_has_our_data(node, mate)) {
-            bool is_free =
-                orr_member_is_primary(mate) && node->now.mono_ns >= node->leaving.asked_until;
+            bool is_free = orr_member_is_primary(mate) && mate->shard->start_offset == 0 &&
+                           node->now.mono_ns >= node->leaving.asked_until;
             OrrSharing answer = is_free ? ORR_SHARING_DONE : orr_departure_ask(node, mate);
 
             if (answer == ORR_SHARING_DONE) {
@@ -92,7 +92,7 @@ stays_for(OrrNode *node, const OrrMember *peer)
     OrrDeparture *self = &node->leaving.departure;
 
     if (peer->shard != orr_node_self(node)->shard || node->role.forgotten ||
-        orr_map_is_undecided(node, ORR_MAP_REPLICATE) ||
+        orr_node_is_storing_copy(node) || orr_map_is_undecided(node, ORR_MAP_REPLICATE) ||
         node->now.mono_ns < node->leaving.quiesced_until) {
         return false;
     }

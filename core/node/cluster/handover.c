@@ -137,7 +137,10 @@ go_on_asking(OrrNode *node, OrrEffects *out)
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
 
     node->role.handover.again_at = node->now.mono_ns + HANDOVER_AGAIN;
-    if (primary != NULL && primary != orr_node_self(node)) {
+    /* An operator may remove the old primary as soon as this node has taken over. */
+    if (orr_node_is_storing_copy(node) && !node->role.handover.forced) {
+        node->role.handover.until = node->now.mono_ns + node->context.lease_length.own_ns;
+    } else if (primary != NULL && primary != orr_node_self(node)) {
         orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, primary, out);
     }
 }
@@ -167,14 +170,14 @@ orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out)
         if (!there) {
             return ORR_REFUSED;
         }
-        ask_for_handover(node, node->context.lease_length.own_ns, out);
         node->role.handover.forced = false;
+        ask_for_handover(node, node->context.lease_length.own_ns, out);
         break;
     case ORR_FAILOVER_FORCE:
         /* an owner that lives has a lease that no voter can go back on: but it can itself */
         if (there && primary->probe.suspicion == ORR_SUSPICION_NONE) {
-            ask_for_handover(node, MIN(orr_heartbeat_ns(&node->context), FORCE_PATIENCE), out);
             node->role.handover.forced = true;
+            ask_for_handover(node, MIN(orr_heartbeat_ns(&node->context), FORCE_PATIENCE), out);
         } else {
             stand(node, ORR_VOTE_FORCE, ORR_NEVER, out);
         }

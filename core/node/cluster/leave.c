@@ -129,21 +129,13 @@ must_pass_on_vote(const OrrNode *node)
            orr_members_agree(members, is_in_reach, NULL);
 }
 
-/* The next start would ignore a full copy whose snapshot is incomplete. */
-static bool
-is_storing_copy(const OrrNode *node)
-{
-    return node->data.log_file.restarting && !node->data.disk_failed &&
-           orr_log_snapshotting(node->data.log);
-}
-
 static bool
 has_cause_to_stay(const OrrNode *node)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
-    if (must_pass_on_vote(node) || is_storing_copy(node)) {
+    if (must_pass_on_vote(node) || orr_node_is_storing_copy(node)) {
         return true;
     }
     if (shard->slot_count == 0 || primary == NULL) {
@@ -205,7 +197,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     if (node->leaving.until == 0 || now_ns < node->leaving.again_at) {
         return;
     }
-    if (is_storing_copy(node)) {
+    if (orr_node_is_storing_copy(node)) {
         node->leaving.until = MAX(node->leaving.until, now_ns + ACK_PAUSE);
     }
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);

@@ -71,8 +71,12 @@ mates_have_spoken(const OrrNode *node)
 bool
 orr_node_lacks_old_data(const OrrNode *node)
 {
+    const OrrShard *shard = orr_node_self(node)->shard;
+    /* A primary may have been elected with a full copy that it had not stored yet. */
+    uint64_t elected_with = orr_node_is_primary(node) ? shard->start_offset : 0;
+
     return node->era.kind->streams && !orr_node_may_lose_data(node) &&
-           node->context.offset < orr_required_offset(orr_node_self(node)->shard);
+           node->context.offset < MAX(orr_required_offset(shard), elected_with);
 }
 
 /* This node or the other members know that its shard had more data, and this mate may have

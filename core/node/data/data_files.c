@@ -244,6 +244,7 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
     } else if (node->data.log_file.restarting) {
         /* A generation without its snapshot counts for nothing. */
         node->data.log_file.restart_due = true;
+        fail_log(node, out);
     }
 }
 
@@ -318,6 +319,13 @@ orr_node_save_when_due(OrrNode *node)
 }
 
 bool
+orr_node_is_storing_copy(const OrrNode *node)
+{
+    return node->data.log_file.restarting && !node->data.disk_failed &&
+           !orr_node_may_lose_data(node);
+}
+
+bool
 orr_node_is_saving(const OrrNode *node)
 {
     return node->data.save.due || orr_log_snapshotting(node->data.log);
@@ -358,8 +366,9 @@ orr_node_snapshot_time(OrrNode *node, OrrEffects *out)
         uint64_t op = orr_gate_next_op(node->gate);
 
         if (orr_log_write_records(node->data.log, node->era.kind->snapshot(node),
-                                  orr_batch_size(node->config.settings.piece_size, 1000), op,
-                                  out)) {
+                                  orr_batch_size(node->config.settings.piece_size,
+                                                 orr_keyspace_used(node->keyspace), 1000),
+                                  op, out)) {
             node->data.save.op = op;
             (void)orr_gate_hold(node->gate, op, on_snapshot_log_stored, node, op);
         }

@@ -105,6 +105,9 @@ uint64_t orr_node_sync_data(OrrNode *node, OrrEffects *out);
 void orr_node_sync_for_forgotten(OrrNode *node, OrrEffects *out);
 /* Before the process ends: the log says up to its end that it was synced. */
 void orr_node_close_log(OrrNode *node, OrrEffects *out);
+/* True while a restart would lose the node's full copy, because its snapshot is incomplete. A
+ * cache accepts that. */
+bool orr_node_is_storing_copy(const OrrNode *node);
 /* An append to the log failed that nobody waits for. */
 void orr_node_on_write_failed(OrrNode *node, OrrEffects *out);
 /* Once a second, at data.sync_at: syncs the log as `appendfsync` says; and begins a new one if

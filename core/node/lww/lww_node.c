@@ -215,7 +215,7 @@ orr_node_lww_start(OrrNode *node, bool prepared)
     orr_lww_cache_update(node);
     orr_lww_allow_purges(node->lww.machine, orr_node_wants_lww(node));
     orr_lww_set_batch_size(node->lww.machine, orr_batch_size(node->config.settings.piece_size,
-                                                             ORR_LWW_BATCH_SIZE));
+                                                             0, ORR_LWW_BATCH_SIZE));
     orr_lww_watch_parts(node->lww.machine, orr_lww_cache_on_part);
     self->started_at = self->source_at = now.mono_ns;
     self->members_seen = UINT64_MAX;

@@ -260,7 +260,8 @@ orr_prepare_step(OrrNode *node)
     import_written(self);
     if (node->now.mono_ns >= orr_prepare_deadline(node)) {
         (void)orr_keyspace_iterate(self->source, &self->cursor,
-                                   orr_batch_size(node->config.settings.piece_size, AT_ONCE),
+                                   orr_batch_size(node->config.settings.piece_size,
+                                                  orr_keyspace_used(node->keyspace), AT_ONCE),
                                    import, self);
         self->step_at = node->now.mono_ns + PAUSE;
     }

@@ -191,10 +191,11 @@ ask_slot(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove move = {.number = orr_move_next_number(node), .slot = open->slot};
-    uint64_t end = orr_keyspace_scan_slot(
-        node->keyspace, open->slot, open->cursor.scan,
-        orr_batch_size(node->config.settings.piece_size, ORR_MOVE_CHECK_KEYS), ORR_ANY_TIME,
-        orr_cell_collect, cells);
+    uint64_t end = orr_keyspace_scan_slot(node->keyspace, open->slot, open->cursor.scan,
+                                          orr_batch_size(node->config.settings.piece_size,
+                                                         orr_keyspace_used(node->keyspace),
+                                                         ORR_MOVE_CHECK_KEYS),
+                                          ORR_ANY_TIME, orr_cell_collect, cells);
     uint64_t from = end == open->cursor.step_end ? open->cursor.page_from : 0;
 
     if (!fit_one_frame(cells)) {

@@ -134,8 +134,9 @@ read_more(OrrNode *node, OrrTransfer *transfer)
 {
     g_byte_array_set_size(transfer->buffer, 0);
     transfer->taken = 0;
-    while (transfer->buffer->len <
-               orr_batch_size(node->config.settings.piece_size, ORR_MOVE_CHUNK_SIZE) &&
+    while (transfer->buffer->len < orr_batch_size(node->config.settings.piece_size,
+                                                  orr_keyspace_used(node->keyspace),
+                                                  ORR_MOVE_CHUNK_SIZE) &&
            (transfer->cell < transfer->cells->len || transfer->loads->len > 0)) {
         if (transfer->loads->len > 0) {
             orr_loads_tell(transfer, node->config.settings.piece_size);

@@ -31,6 +31,8 @@ boot_with_fresh_copy(void)
     settings.backlog_size = 4096;
     settings.piece_size = 64;
     box = boot_pair(settings);
+    T_STR_EQ(box_ask(box, PRIMARY, "SET k older"), "+OK\r\n");
+    box_run(box, SECOND);
     box_kill(box, REPLICA);
     for (int i = 0; i < 500; i++) {
         T_STR_EQ(box_ask(box, PRIMARY, "SET k old"), "+OK\r\n");
@@ -74,13 +76,52 @@ test_a_new_primary_stores_its_copy_before_it_writes(void)
 {
     Box *box = boot_with_fresh_copy();
 
-    T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FAILOVER"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FAILOVER FORCE"), "+OK\r\n");
     for (int i = 0; i < 5000 && box_ask(box, REPLICA, "SET new 1")[0] != '+'; i++) {
         box_run(box, MS);
     }
     restart_alone(box);
 
     T_EQ(box_view(box, REPLICA).key_count, 3);
+    box_free(box);
+}
+
+static void
+fail_over(Box *box, const char *command)
+{
+    T_STR_EQ(box_ask(box, REPLICA, command), "+OK\r\n");
+    for (int i = 0; i < 5000 && box_owner(box, 0) != REPLICA; i++) {
+        box_run(box, MS);
+    }
+    T_EQ(box_owner(box, 0), REPLICA);
+}
+
+static void
+test_a_planned_failover_waits_for_the_stored_copy(void)
+{
+    Box *box = boot_with_fresh_copy();
+
+    fail_over(box, "CLUSTER FAILOVER");
+    restart_alone(box);
+
+    T_EQ(box_view(box, REPLICA).key_count, 2);
+    box_free(box);
+}
+
+static void
+test_a_primary_that_has_lost_its_copy_serves_no_old_files(void)
+{
+    Box *box = boot_with_fresh_copy();
+
+    fail_over(box, "CLUSTER FAILOVER FORCE");
+    restart_alone(box);
+    box_run(box, 40 * SECOND);
+    T_EQ(box_view(box, REPLICA).key_count, 1);
+    T_EQ(box_owner(box, 0), -1);
+    box_boot(box, PRIMARY);
+    box_run(box, 20 * SECOND);
+
+    T_EQ(box_view(box, REPLICA).key_count, 2);
     box_free(box);
 }
 
@@ -143,6 +184,8 @@ test_replicate_is_answered_after_its_sync(void)
 static const Test TESTS[] = {
     TEST(test_a_node_stores_its_copy_before_it_stops),
     TEST(test_a_new_primary_stores_its_copy_before_it_writes),
+    TEST(test_a_planned_failover_waits_for_the_stored_copy),
+    TEST(test_a_primary_that_has_lost_its_copy_serves_no_old_files),
     TEST(test_versions_go_on_after_a_snapshot),
     TEST(test_a_full_arena_refuses_writes),
     TEST(test_replicate_is_answered_after_its_sync),
