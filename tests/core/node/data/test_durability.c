@@ -7,15 +7,16 @@
 #define MS ORR_NS_PER_MS
 #define SECOND ORR_NS_PER_S
 
-enum { PRIMARY, REPLICA };
+/* The first of three shards has the keys with the tag {b}. */
+enum { PRIMARY, OTHER, REPLICA = 3 };
 
 static Box *
-boot_pair(OrrSettings settings)
+boot_cluster(OrrSettings settings)
 {
     Box *box;
 
     settings.failover = false;
-    box = box_new(1, 1, &settings);
+    box = box_new(3, 1, &settings);
     box_boot_all(box);
     box_run(box, 5 * SECOND);
     return box;
@@ -30,14 +31,14 @@ boot_with_fresh_copy(void)
 
     settings.backlog_size = 4096;
     settings.piece_size = 64;
-    box = boot_pair(settings);
-    T_STR_EQ(box_ask(box, PRIMARY, "SET k older"), "+OK\r\n");
+    box = boot_cluster(settings);
+    T_STR_EQ(box_ask(box, PRIMARY, "SET {b}k older"), "+OK\r\n");
     box_run(box, SECOND);
     box_kill(box, REPLICA);
     for (int i = 0; i < 500; i++) {
-        T_STR_EQ(box_ask(box, PRIMARY, "SET k old"), "+OK\r\n");
+        T_STR_EQ(box_ask(box, PRIMARY, "SET {b}k old"), "+OK\r\n");
     }
-    T_STR_EQ(box_ask(box, PRIMARY, "SETRANGE large 60000 x"), ":60001\r\n");
+    T_STR_EQ(box_ask(box, PRIMARY, "SETRANGE {b}large 60000 x"), ":60001\r\n");
     box_boot(box, REPLICA);
     for (int i = 0; i < 20000 && box_view(box, REPLICA).key_count < 2; i++) {
         box_run(box, MS);
@@ -77,7 +78,7 @@ test_a_new_primary_stores_its_copy_before_it_writes(void)
     Box *box = boot_with_fresh_copy();
 
     T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FAILOVER FORCE"), "+OK\r\n");
-    for (int i = 0; i < 5000 && box_ask(box, REPLICA, "SET new 1")[0] != '+'; i++) {
+    for (int i = 0; i < 5000 && box_ask(box, REPLICA, "SET {b}new 1")[0] != '+'; i++) {
         box_run(box, MS);
     }
     restart_alone(box);
@@ -129,17 +130,18 @@ test_a_primary_that_has_lost_its_copy_serves_no_old_files(void)
 static void
 test_versions_go_on_after_a_snapshot(void)
 {
-    Box *box = boot_pair(orr_settings_default());
+    Box *box = boot_cluster(orr_settings_default());
 
-    (void)box_ask(box, PRIMARY, "HSET h f 1 g 1\r\nEXPIRE h 99\r\nPERSIST h\r\nHDEL h g");
+    (void)box_ask(box, PRIMARY,
+                  "HSET {b}h f 1 g 1\r\nEXPIRE {b}h 99\r\nPERSIST {b}h\r\nHDEL {b}h g");
     T_STR_EQ(box_ask(box, PRIMARY, "SAVE"), "+OK\r\n");
     box_kill(box, PRIMARY);
     box_boot(box, PRIMARY);
     box_run(box, 5 * SECOND);
-    T_STR_EQ(box_ask(box, PRIMARY, "EXPIREAT h 9000000000"), ":1\r\n");
+    T_STR_EQ(box_ask(box, PRIMARY, "EXPIREAT {b}h 9000000000"), ":1\r\n");
     box_run(box, SECOND);
 
-    T_STR_EQ(box_ask(box, REPLICA, "READONLY\r\nEXPIRETIME h"), "+OK\r\n:9000000000\r\n");
+    T_STR_EQ(box_ask(box, REPLICA, "READONLY\r\nEXPIRETIME {b}h"), "+OK\r\n:9000000000\r\n");
     box_free(box);
 }
 
@@ -147,15 +149,15 @@ test_versions_go_on_after_a_snapshot(void)
 static void
 test_a_full_arena_refuses_writes(void)
 {
-    Box *box = boot_pair(orr_settings_default());
+    Box *box = boot_cluster(orr_settings_default());
     OrrArena *arena = orr_node_keyspace(box->nodes[PRIMARY].node)->store.arena;
     uint32_t page_count;
 
-    T_STR_EQ(box_ask(box, PRIMARY, "MSET {t}a 1 {t}b 1"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, PRIMARY, "MSET {b}a 1 {b}b 1"), "+OK\r\n");
     page_count = arena->page_count;
     arena->page_count = ORR_ARENA_PAGES_MAX - 1000;
-    T_TRUE(g_str_has_prefix(box_command(box, PRIMARY, "SET {t}a 2"), "-OOM This node holds"));
-    T_STR_EQ(box_command(box, PRIMARY, "DEL {t}b\r\nDBSIZE"), ":1\r\n:1\r\n");
+    T_TRUE(g_str_has_prefix(box_command(box, PRIMARY, "SET {b}a 2"), "-OOM This node holds"));
+    T_STR_EQ(box_command(box, PRIMARY, "DEL {b}b\r\nDBSIZE"), ":1\r\n:1\r\n");
     arena->page_count = page_count;
     box_free(box);
 }
@@ -172,12 +174,12 @@ test_replicate_is_answered_after_its_sync(void)
     box = box_new(3, 0, &settings);
     box_boot_all(box);
     box_run(box, 5 * SECOND);
-    T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FLUSHSLOTS"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, OTHER, "CLUSTER FLUSHSLOTS"), "+OK\r\n");
     box_run(box, 5 * SECOND);
     id = box_view(box, PRIMARY).id;
     orr_id_format(&id, line + strlen(line));
 
-    T_STR_EQ(box_ask(box, REPLICA, line), "+OK\r\n");
+    T_STR_EQ(box_ask(box, OTHER, line), "+OK\r\n");
     box_free(box);
 }
 
