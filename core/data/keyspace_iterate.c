@@ -71,11 +71,12 @@ tell_without_pause(Walk *walk, OrrRecord record)
 }
 
 static int
-compare_offsets(const void *a, const void *b)
+compare_offsets(const void *a, const void *b, void *unused)
 {
     size_t first = ((const OrrBlobEdit *)a)->offset;
     size_t second = ((const OrrBlobEdit *)b)->offset;
 
+    (void)unused;
     return (first > second) - (first < second);
 }
 
@@ -88,7 +89,7 @@ join_parts(OrrBlobEdit *parts, size_t count, size_t gap)
     if (count == 0) {
         return 0;
     }
-    qsort(parts, count, sizeof *parts, compare_offsets);
+    g_qsort_with_data(parts, (gint)count, sizeof *parts, compare_offsets, NULL);
     for (size_t i = 1; i < count; i++) {
         if (parts[i].offset <= last->offset + last->size + gap) {
             last->size = MAX(last->size, parts[i].offset + parts[i].size - last->offset);
