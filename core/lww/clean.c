@@ -103,6 +103,24 @@ replaces_unseen(const OrrLww *self, const OrrWrite *write)
     return false;
 }
 
+/* An unfinished comparison has brought the replaced write. Its member may have been forgotten,
+ * and would keep that write as a new one when it is admitted again. */
+static bool
+replaces_only_shown(const OrrLww *self, const OrrWrite *write)
+{
+    int64_t kept_until_ms = write->stamp.wall_ms + self->config.absent_max_ns / ORR_NS_PER_MS;
+
+    for (guint i = 0; orr_lww_is_set(&write->replaced) && i < self->shown->len; i++) {
+        const OrrId *writer = &orr_marks_at(self->shown, i)->node;
+
+        if (!orr_id_equal(writer, &self->config.self) &&
+            descends_beyond(write, self->seen, writer)) {
+            return self->now.wall_ms < kept_until_ms && !orr_lww_is_pressed(self);
+        }
+    }
+    return false;
+}
+
 /* An absent member may renew an expired value, and its rebuild would take a dropped one for
  * deleted. It may also add to an expiring key, and needs the delete to keep that expiry. */
 static bool
@@ -114,7 +132,7 @@ may_go(const OrrLww *self, const OrrVersioned *value)
     return orr_versioned_read(value, expired_everywhere_ms(self)).kind == ORR_READING_NONE &&
            orr_lww_is_within(self->floor, value) && orr_lww_is_within(self->stable, value) &&
            !has_share_of_absent(self, value) && !replaces_unseen(self, &value->write) &&
-           !is_known_to_absent(self, value);
+           !replaces_only_shown(self, &value->write) && !is_known_to_absent(self, value);
 }
 
 static void

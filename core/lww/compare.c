@@ -298,11 +298,12 @@ want_items(OrrLww *self)
 {
     size_t count;
     const OrrDifference *differences = orr_reconcile_differences(self->reconcile, &count);
+    size_t enough = MIN(self->batch_size + count / 8, ORR_LWW_BATCH_SIZE) / 2;
     size_t wanted = 0;
 
     begin_request(self, MESSAGE_WANT);
     for (; self->compare.at < count && wanted < WANTED_OF_SLOT_MAX; self->compare.at++) {
-        if (wanted >= self->batch_size / 2 &&
+        if (wanted >= enough &&
             orr_reconcile_slot(differences[self->compare.at].hash) !=
                 orr_reconcile_slot(differences[self->compare.at - 1].hash)) {
             break;
