@@ -1,5 +1,6 @@
 /* model.c - the keys and writes of the model, its notes, and what the world tells it. */
 #include "judge_state.h"
+#include "lww/host.h"
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
@@ -427,6 +428,8 @@ sim_model_on_death(SimHost *host)
         }
         sim_model_note_slots(self);
         sim_model_note_mates(self);
+        self->died_in_purge =
+            orr_node_lww(host->node) != NULL && orr_lww_is_purging(orr_node_lww(host->node));
         self->died_ns = host->world->now_ns;
     }
 }

@@ -15,6 +15,7 @@
 #include "model_state.h"
 
 #include "data/replication_kind.h"
+#include "lww/host.h"
 
 #include <orrery/lww.h>
 #include <orrery/slotmap.h>
@@ -339,7 +340,8 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
         ModelHost *host = &model->hosts[i];
         ModelDraft found;
 
-        if (host->is_readmitted && host->shard == base_of(key)->shard) {
+        if ((host->is_readmitted && host->shard == base_of(key)->shard) ||
+            (host->died_in_purge && host->host->node == NULL && is_member(host, key))) {
             return NULL;
         }
         if (!is_member(host, key) || (host->host->node == NULL && key->is_adrift &&
@@ -682,6 +684,9 @@ sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect, const Mo
     knew = known_to(sight->host, key, false);
     key->is_adrift |= !has_base(sight->host, key) || effect->act == MODEL_UNKNOWN ||
                       key->writes->len - key->base >= MODEL_WINDOW_MAX;
+    /* The model does not see the stamps of deletes that are written in the background. */
+    key->is_adrift |=
+        effect->act == MODEL_DELETES && orr_lww_is_unlinking(machine_of(sight->host));
     key->has_counted |= effect->act == MODEL_ADDS;
     key->has_expired |= has_deadline(after);
     write = sim_model_add_write(sight, effect, after);

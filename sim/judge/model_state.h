@@ -211,6 +211,7 @@ typedef struct ModelHost {
     bool has_copy;        /* it has had all data of its shard at some time since */
     uint64_t copy_offset; /* It has a copy when its stream has passed this offset; or 0. */
     bool is_forgotten;
+    bool died_in_purge;               /* Its next start may write the remaining deletes. */
     const SimHost *forgotten_only_by; /* NULL if several nodes have forgotten it */
     bool returned_behind; /* It was met again while it still ran lww, and its shard did not. */
     bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
