@@ -165,11 +165,16 @@ warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
     }
 }
 
+static void
+begin_wait(OrrNode *node)
+{
+    node->leaving.until =
+        node->now.mono_ns + MIN(LEAVE_MAX, node->config.settings.node_timeout_ns);
+}
+
 OrrStatus
 orr_node_on_leave(OrrNode *node, OrrEffects *out)
 {
-    OrrTime wait_ns = MIN(LEAVE_MAX, node->config.settings.node_timeout_ns);
-
     if (node->life == ORR_LIFE_UP) {
         orr_node_close_log(node, out);
     }
@@ -181,7 +186,7 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
         warn_of_unconfirmed_writes(node, out);
         return ORR_REFUSED;
     }
-    node->leaving.until = node->now.mono_ns + wait_ns;
+    begin_wait(node);
     node->leaving.again_at = node->leaving.tell_at = node->now.mono_ns;
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "hands over before it leaves", out);
     orr_node_leave_time(node, out);
@@ -198,7 +203,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
         return;
     }
     if (orr_node_is_storing_copy(node)) {
-        node->leaving.until = MAX(node->leaving.until, now_ns + ACK_PAUSE);
+        begin_wait(node); /* The hand-over keeps all of its time. */
     }
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
     tell_mates(node);
