@@ -2,6 +2,7 @@
 #include "map/map.h"
 
 #include "base/xxh3.h"
+#include "slotmap/history.h"
 #include "wire/bytes.h"
 
 #define FORMAT 1u
@@ -223,18 +224,22 @@ void
 orr_cluster_map_encode(const OrrClusterMap *map, GByteArray *bytes)
 {
     uint32_t cursor = 0;
-    OrrSlotsRecord run;
+    OrrSlotsRecord history[2];
+    size_t count;
 
     encode_rows(map, bytes);
-    while (orr_slotmap_next(map->slots, &cursor, ORR_SLOT_COUNT - 1, &run) == ORR_OK) {
-        uint8_t text[4 + ORR_ID_SIZE + 8];
+    while ((count = orr_slotmap_next_history(map->slots, &cursor, ORR_SLOT_COUNT - 1,
+                                             history)) > 0) {
+        uint8_t text[2 * (4 + ORR_ID_SIZE + 8)];
         OrrWriter writer = {text, 0};
 
-        orr_put_u16(&writer, run.range.first);
-        orr_put_u16(&writer, run.range.last);
-        orr_put_id(&writer, &run.shard);
-        orr_put_u64(&writer, run.version);
-        g_byte_array_append(bytes, text, sizeof text);
+        for (size_t i = 0; i < count; i++) {
+            orr_put_u16(&writer, history[i].range.first);
+            orr_put_u16(&writer, history[i].range.last);
+            orr_put_id(&writer, &history[i].shard);
+            orr_put_u64(&writer, history[i].version);
+        }
+        g_byte_array_append(bytes, text, (guint)writer.used);
     }
 }
 
@@ -313,6 +318,7 @@ static void
 take_slots(OrrReader *reader, OrrClusterMap *map)
 {
     uint32_t next = 0;
+    uint32_t next_free = 0; /* A release may follow the claim of the last owner. */
 
     while (reader->rest.size > 0 && !reader->failed) {
         OrrSlotsRecord run;
@@ -321,10 +327,12 @@ take_slots(OrrReader *reader, OrrClusterMap *map)
         run.range.last = orr_take_u16(reader);
         run.shard = orr_take_id(reader);
         run.version = orr_take_u64(reader);
-        reader->failed |= run.range.first < next || run.range.first > run.range.last ||
+        reader->failed |= run.range.first < (orr_id_is_none(&run.shard) ? next_free : next) ||
+                          run.range.last + 1u < next || run.range.first > run.range.last ||
                           run.range.last >= ORR_SLOT_COUNT || run.version == 0 ||
                           run.version > map->epoch;
         next = run.range.last + 1u;
+        next_free = orr_id_is_none(&run.shard) ? next : run.range.first;
         if (!reader->failed) {
             (void)orr_slotmap_claim(map->slots, &run);
         }

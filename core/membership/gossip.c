@@ -2,6 +2,7 @@
 #include <orrery/slots.h>
 
 #include "membership/rumours.h"
+#include "slotmap/history.h"
 
 #include <glib.h>
 
@@ -65,10 +66,22 @@ times_to_tell(const OrrGossip *gossip)
     return MAX(times * RUMOURS_FEW / MAX(gossip->rumours.count, RUMOURS_FEW), TIMES_MIN);
 }
 
+/* True if the fact frees slots, and this node has applied it. */
+static bool
+is_known_release(const OrrGossip *gossip, const OrrFact *fact)
+{
+    return fact->kind == ORR_FACT_SLOTS && orr_id_is_none(&fact->slots.shard) &&
+           orr_slotmap_get(gossip->context->slotmap, fact->slots.range.first).version >=
+               fact->slots.version;
+}
+
+/* A rumour would arrive without the last owner, so anti-entropy spreads a release. */
 void
 orr_gossip_tell(OrrGossip *gossip, const OrrFact *fact)
 {
-    orr_rumours_put(&gossip->rumours, fact, times_to_tell(gossip));
+    if (!is_known_release(gossip, fact)) {
+        orr_rumours_put(&gossip->rumours, fact, times_to_tell(gossip));
+    }
 }
 
 /* Few rumours are told all at once; of many, those told least often: SWIM 4.1. In a flood most
@@ -190,6 +203,31 @@ add_claim(Batch *batch, const OrrFact *fact)
     }
 }
 
+/* A release shares its datagram with the claim of the last owner, so both arrive or neither. */
+static void
+add_history(Batch *batch, const OrrSlotsRecord *history, size_t count)
+{
+    if (FACTS_ROOM - batch->used < count * ORR_FACT_SIZE_MAX) {
+        flush(batch);
+    }
+    for (size_t i = 0; i < count; i++) {
+        add_fact(batch, &(OrrFact){.kind = ORR_FACT_SLOTS, .slots = history[i]});
+    }
+}
+
+static void
+add_release(Batch *batch, OrrSlotRange range)
+{
+    const OrrSlotMap *map = batch->gossip->context->slotmap;
+    uint32_t cursor = range.first;
+    OrrSlotsRecord history[2];
+    size_t count;
+
+    while ((count = orr_slotmap_next_history(map, &cursor, range.last, history)) > 0) {
+        add_history(batch, history, count);
+    }
+}
+
 void
 orr_gossip_send(OrrGossip *gossip, const OrrAddress *peer, const OrrFact *facts, size_t count,
                 OrrEffects *out)
@@ -198,7 +236,9 @@ orr_gossip_send(OrrGossip *gossip, const OrrAddress *peer, const OrrFact *facts,
 
     batch.claims_max = count > CLAIMS_FEW ? claims_at_once(gossip, peer) : 0;
     for (size_t i = 0; i < count; i++) {
-        if (facts[i].kind == ORR_FACT_SLOTS) {
+        if (is_known_release(gossip, &facts[i])) {
+            add_release(&batch, facts[i].slots.range);
+        } else if (facts[i].kind == ORR_FACT_SLOTS) {
             add_claim(&batch, &facts[i]);
         } else {
             add_fact(&batch, &facts[i]);
@@ -371,8 +411,16 @@ add_slots(Batch *batch, uint32_t first, uint32_t end_bucket)
     uint16_t last = (uint16_t)(end_bucket * ORR_SLOTS_PER_BUCKET - 1);
     OrrFact fact = {.kind = ORR_FACT_SLOTS};
     uint32_t cursor = first;
+    OrrSlotsRecord history[2];
+    size_t count;
 
-    while (!is_full(batch) && orr_slotmap_next(map, &cursor, last, &fact.slots) == ORR_OK) {
+    while (!is_full(batch) &&
+           (count = orr_slotmap_next_history(map, &cursor, last, history)) > 0) {
+        if (orr_id_is_none(&history[count - 1].shard)) {
+            add_history(batch, history, count);
+            continue;
+        }
+        fact.slots = history[0];
         orr_slotmap_widen(map, &fact.slots.range);
         add_claim(batch, &fact);
         cursor = fact.slots.range.last + 1u;

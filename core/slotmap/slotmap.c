@@ -1,5 +1,6 @@
 #include <orrery/slotmap.h>
 
+#include "slotmap/history.h"
 #include "slotmap/preview.h"
 #include "slotmap/runs.h"
 
@@ -13,6 +14,9 @@ typedef struct Claim {
     uint32_t count;     /* slots that name it; 0: free, except for entry 0 */
     uint16_t owner;     /* index into shards; 0 is nobody */
     uint16_t next_free; /* 0: the last */
+    /* Free slots had this owner and version before; version 0: the map knows of none. */
+    uint16_t last_owner;
+    uint64_t last_version;
 } Claim;
 
 #define MOVE_STATE_SHIFT 14u /* a move is a peer's index and, above it, an OrrSlotState */
@@ -219,15 +223,31 @@ orr_slotmap_next_touched(OrrSlotMap *map, OrrId *shard, uint32_t *count)
     return true;
 }
 
-/* The claim with these, made if the one asked for last is another. It is freed when no slot
- * names it any more. */
+static bool
+is_same_claim(const Claim *a, const Claim *b)
+{
+    return a->version == b->version && a->owner == b->owner;
+}
+
+static bool
+has_same_last_owner(const Claim *a, const Claim *b)
+{
+    return a->last_version == b->last_version && a->last_owner == b->last_owner;
+}
+
+/* Returns the claim that replaces `before`. It is freed when no slot names it any more. */
 static uint16_t
-intern_claim(OrrSlotMap *map, uint16_t owner, uint64_t version)
+intern_claim(OrrSlotMap *map, uint16_t owner, uint64_t version, const Claim *before)
 {
     Claim claim = {.version = version, .owner = owner};
     const Claim *latest = claim_at(map, map->latest_claim);
 
-    if (latest->owner == owner && latest->version == version && latest->count > 0) {
+    if (owner == 0 && version > before->version) {
+        claim.last_owner = before->owner != 0 ? before->owner : before->last_owner;
+        claim.last_version = before->owner != 0 ? before->version : before->last_version;
+    }
+    if (is_same_claim(latest, &claim) && has_same_last_owner(latest, &claim) &&
+        latest->count > 0) {
         return map->latest_claim;
     }
     if (map->free_claim != 0) {
@@ -422,13 +442,11 @@ orr_slotmap_claim(OrrSlotMap *map, const OrrSlotsRecord *claim)
     if (owner == UINT16_MAX) {
         return 0;
     }
-
-    uint16_t index = intern_claim(map, owner, claim->version);
-
     while (slot <= claim->range.last) {
         uint32_t end = run_end(map, slot, claim->range.last);
 
-        changed += assign(map, slot, end, index);
+        changed += assign(map, slot, end,
+                          intern_claim(map, owner, claim->version, claim_of(map, slot)));
         slot = next_won(map, claim, end);
     }
     check_invariants(map, claim->range.first);
@@ -445,12 +463,10 @@ orr_slotmap_overwrite(OrrSlotMap *map, const OrrSlotsRecord *claim)
     if (owner == UINT16_MAX) {
         return 0;
     }
-
-    uint16_t index = intern_claim(map, owner, claim->version);
-
     for (uint32_t slot = claim->range.first, end; slot <= claim->range.last; slot = end) {
         end = run_end(map, slot, claim->range.last);
-        changed += assign(map, slot, end, index);
+        changed += assign(map, slot, end,
+                          intern_claim(map, owner, claim->version, claim_of(map, slot)));
     }
     check_invariants(map, claim->range.first);
     return changed;
@@ -519,10 +535,43 @@ orr_slotmap_version(const OrrSlotMap *map)
     return map->version;
 }
 
-static bool
-is_same_claim(const Claim *a, const Claim *b)
+OrrSlotsRecord
+orr_slotmap_last_claim(const OrrSlotMap *map, uint32_t first, uint32_t last)
 {
-    return a->version == b->version && a->owner == b->owner;
+    const Claim *claim = claim_of(map, first);
+    bool is_free = claim->owner == 0;
+    uint32_t end = run_end(map, first, last);
+
+    while (end <= last && is_same_claim(claim_of(map, end), claim) &&
+           has_same_last_owner(claim_of(map, end), claim)) {
+        end = run_end(map, end, last);
+    }
+    return (OrrSlotsRecord){shard_at(map, is_free ? claim->last_owner : claim->owner)->id,
+                            is_free ? claim->last_version : claim->version,
+                            {(uint16_t)first, (uint16_t)(end - 1)}};
+}
+
+size_t
+orr_slotmap_next_history(const OrrSlotMap *map, uint32_t *cursor, uint16_t last,
+                         OrrSlotsRecord history[2])
+{
+    while (*cursor <= last) {
+        const Claim *claim = claim_of(map, *cursor);
+        OrrSlotsRecord owned = orr_slotmap_last_claim(map, *cursor, last);
+        size_t count = 0;
+
+        *cursor = owned.range.last + 1u;
+        if (owned.version != 0) {
+            history[count++] = owned;
+        }
+        if (claim->version != owned.version) {
+            history[count++] = (OrrSlotsRecord){ORR_ID_NONE, claim->version, owned.range};
+        }
+        if (count > 0) {
+            return count;
+        }
+    }
+    return 0;
 }
 
 void

@@ -2,6 +2,7 @@
 
 #include "base/buffer.h"
 #include "base/fetch.h"
+#include "slotmap/history.h"
 
 OrrPersist *
 orr_persist_new(OrrGate *gate, const OrrSettings *settings)
@@ -182,15 +183,22 @@ static void
 add_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard, bool whole)
 {
     uint32_t cursor = 0;
-    OrrFact fact = {.kind = ORR_FACT_SLOTS};
+    OrrSlotsRecord history[2];
+    size_t count;
 
-    while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &fact.slots) == ORR_OK) {
-        if (orr_id_equal(&fact.slots.shard, shard)) {
-            orr_slot_set_add_range(&persist->owned, fact.slots.range);
-            orr_slot_set_add_range(&persist->owned_next, fact.slots.range);
+    while ((count = orr_slotmap_next_history(map, &cursor, ORR_SLOT_COUNT - 1, history)) > 0) {
+        /* Two claims for every slot would not fit into one value. */
+        size_t first = persist->scratch->len < ORR_STATE_PAYLOAD_MAX / 3 ? 0 : count - 1;
+
+        if (orr_id_equal(&history[0].shard, shard)) {
+            orr_slot_set_add_range(&persist->owned, history[0].range);
+            orr_slot_set_add_range(&persist->owned_next, history[0].range);
         }
-        if (whole || orr_slot_set_overlaps(&persist->owned, fact.slots.range)) {
-            add_fact(persist->scratch, &fact);
+        if (whole || orr_slot_set_overlaps(&persist->owned, history[0].range)) {
+            for (size_t i = first; i < count; i++) {
+                add_fact(persist->scratch,
+                         &(OrrFact){.kind = ORR_FACT_SLOTS, .slots = history[i]});
+            }
         }
     }
 }

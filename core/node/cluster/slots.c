@@ -3,6 +3,7 @@
 #include "data/replication_node.h"
 #include "node/base/coordinator.h"
 #include "node/internal.h"
+#include "slotmap/history.h"
 #include "slotmap/runs.h"
 
 /* Writes a FLUSH record, so that replicas and the log follow. */
@@ -21,15 +22,22 @@ drop_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
     }
 }
 
+void
+orr_node_note_drop(OrrNode *node)
+{
+    if (node->era.kind->streams && !orr_node_may_lose_data(node)) {
+        node->strays.dropped_until = orr_replication_offset(node->replication);
+    }
+}
+
 static void
 drop_taken_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
 {
     OrrVersion before = node->data.version;
 
     drop_keys(node, range, out);
-    if (node->data.version != before && node->era.kind->streams &&
-        !orr_node_may_lose_data(node)) {
-        node->strays.dropped_until = orr_replication_offset(node->replication);
+    if (node->data.version != before) {
+        orr_node_note_drop(node);
     }
 }
 
@@ -54,10 +62,9 @@ is_moving(const OrrNode *node, uint16_t slot)
 bool
 orr_node_is_foreign(const OrrNode *node, uint16_t slot)
 {
-    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+    OrrId owner = orr_slotmap_last_claim(node->context.slotmap, slot, slot).shard;
 
-    return !orr_id_is_none(&view.shard) &&
-           !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
+    return !orr_id_is_none(&owner) && !orr_id_equal(&owner, &orr_node_self(node)->shard->id) &&
            !is_moving(node, slot) &&
            (node->transit.of_slot(node, slot) & ORR_TRANSIT_CALLED_OFF) == 0;
 }
@@ -70,8 +77,9 @@ orr_node_confirm_left_slots(OrrNode *node)
     }
 }
 
-/* Keys stay after DELSLOTS. But a replica that was away cannot tell whether the slot has been
- * at another shard before that, where clients may have deleted them. */
+/* A replica that was away cannot tell whether another shard has had a slot in between, where
+ * clients may have deleted its keys. That matters for a free slot, and for one that a cache has
+ * got back. */
 static void
 note_left_slots(OrrNode *node, const OrrSlotsRecord *claim)
 {
@@ -80,7 +88,7 @@ note_left_slots(OrrNode *node, const OrrSlotsRecord *claim)
     OrrSlotsRecord part;
 
     if (!node->era.kind->streams ||
-        (orr_id_is_none(&claim->shard) &&
+        ((orr_id_is_none(&claim->shard) || orr_id_equal(&claim->shard, own)) &&
          node->now.mono_ns - node->context.in_sync_ns < 2 * orr_heartbeat_ns(&node->context))) {
         return;
     }
@@ -101,8 +109,8 @@ is_stray(const OrrNode *node, uint16_t slot)
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
 
     return orr_node_is_foreign(node, slot) ||
-           (orr_id_is_none(&view.shard) && orr_slot_set_has(&node->strays.missed, slot) &&
-            !is_moving(node, slot));
+           ((orr_id_is_none(&view.shard) || orr_node_may_lose_data(node)) &&
+            orr_slot_set_has(&node->strays.missed, slot) && !is_moving(node, slot));
 }
 
 /* A primary that has restarted before its first write no longer knows whom it has followed. */
@@ -330,16 +338,6 @@ cut_at_transit(const OrrNode *node, OrrSlotRange *range, const OrrId *shard)
     return in_transit;
 }
 
-/* Under raft, DELSLOTS raises the version of a slot by one. A greater step means that this node
- * has missed another owner, whose clients may have deleted the keys that stay here. */
-static bool
-was_elsewhere(const OrrNode *node, const OrrSlotsRecord *known, const OrrSlotsRecord *claim)
-{
-    return node->context.members->voters_named && orr_id_is_none(&claim->shard) &&
-           known->version != 0 && claim->version > known->version + 1 &&
-           (orr_id_is_none(&known->shard) || orr_node_owns(node, known->range.first));
-}
-
 /* The parts of `range` that this shard owns and that a claim would take away. */
 static void
 lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
@@ -358,11 +356,6 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
-        if (!wanted && was_elsewhere(node, &part, claim)) {
-            orr_slot_set_add_range(&node->strays.missed, part.range);
-            node->strays.missed_at = node->now.mono_ns;
-            note_strays(node, &part.range, false);
-        }
         if (orr_id_equal(&part.shard, &own->id) &&
             orr_claim_beats(claim, &part.shard, part.version)) {
             bool in_transit = cut_at_transit(node, &part.range, &claim->shard);
@@ -521,6 +514,9 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     }
     if (is_own && !orr_node_is_primary(node)) {
         note_gained_slots(node, claim);
+        if (orr_node_may_lose_data(node)) {
+            note_left_slots(node, claim);
+        }
     }
     node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);

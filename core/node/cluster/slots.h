@@ -49,7 +49,8 @@ void orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wan
                             OrrEffects *out);
 /* Empties OrrStrays.missed if this replica has caught up since. */
 void orr_node_confirm_left_slots(OrrNode *node);
-/* True if another shard owns the slot, and no move explains keys of it at this node. */
+/* True if another shard owns the slot or was its last owner, and no move explains keys of it at
+ * this node. */
 bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
 /* Nobody of it is left who could give a slot away. */
 bool orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard);
@@ -58,6 +59,9 @@ bool orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t v
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
+/* The last write has deleted keys of lost slots. No slot comes back before that delete is safe.
+ */
+void orr_node_note_drop(OrrNode *node);
 /* If this primary has replaced one that it never followed, it lists its keys and deletes of
  * these slots in the ledger. That primary has given the slots away without them. */
 void orr_node_list_other_history(OrrNode *node, const OrrSlotRange *range, OrrEffects *out);

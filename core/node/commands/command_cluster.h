@@ -43,6 +43,9 @@ void orr_cluster_slot_stats(OrrCommandContext *context);
 bool orr_cluster_may_lack_owners(const OrrNode *node);
 /* A command that gives up only empty slots calls this. True if it waits or is refused. */
 bool orr_cluster_may_lack_keys(OrrCommandContext *context);
+/* True if this shard may still have keys from before another shard owned these slots. The
+ * command then waits or is refused. */
+bool orr_cluster_awaits_old_keys(OrrCommandContext *context, OrrSlotRange range);
 /* Proposes a change for the client. True: it is applied, and the caller replies. False: the
  * client has got an error, or waits until `later` answers it; NULL answers OK or the error. */
 bool orr_cluster_propose(OrrCommandContext *context, const OrrMapChange *change,

@@ -227,10 +227,7 @@ delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
         if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id)
                 ? frees_own
                 : orr_node_shard_is_dead(node, &part.shard)) {
-            /* Under raft a release has the very next version; see was_elsewhere() in slots.c.
-             */
-            part.version = node->context.members->voters_named ? part.version + 1
-                                                               : node->context.current_epoch;
+            part.version = node->context.current_epoch;
             part.shard = ORR_ID_NONE;
             g_array_append_val(claims, part);
         }
@@ -415,6 +412,12 @@ change_slots(OrrCommandContext *context, bool pairs, bool add)
     if (!for_each_range(context, pairs, !add, add ? add_range : delete_range, claims) ||
         may_have_old_map(context, claims)) {
         return;
+    }
+    for (guint i = 0; add && i < claims->len; i++) {
+        if (orr_cluster_awaits_old_keys(context,
+                                        g_array_index(claims, OrrSlotsRecord, i).range)) {
+            return;
+        }
     }
     propose(context, claims);
 }

@@ -1,6 +1,7 @@
 /* command_setslot.c - CLUSTER SETSLOT: the steps of a move, as an operator's tool drives them.
  * Each is answered when the replicas of this shard know it, too; inside of a transaction, at
  * once. */
+#include "base/like.h"
 #include "node/clients/quiesce.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command.h"
@@ -204,6 +205,22 @@ awaits_drops(OrrCommandContext *context)
     return true;
 }
 
+bool
+orr_cluster_awaits_old_keys(OrrCommandContext *context, OrrSlotRange range)
+{
+    OrrNode *node = orr_command_node(context);
+    bool is_foreign = false;
+
+    for (uint16_t slot = range.first; slot <= range.last; slot++) {
+        if (has_old_keys(node, slot)) {
+            orr_reply_error(context->reply, ERROR_OLD_KEYS);
+            return true;
+        }
+        is_foreign |= orr_node_is_foreign(node, slot);
+    }
+    return is_foreign && awaits_drops(context);
+}
+
 static bool
 takes_strays(const OrrCommandContext *context)
 {
@@ -341,6 +358,13 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
                                         "still hold keys for this hash slot.");
         return;
     }
+    /* The receiver may have missed the end of an earlier move, and would serve that copy. */
+    if (to->state == ORR_MEMBER_FAILED && orr_open_find(node->moves, slot) == NULL &&
+        !orr_node_may_lose_data(node) && !orr_imitates(&node->config.settings)) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN Target node has failed, and may have old keys of the slot");
+        return;
+    }
     if (orr_cluster_may_lack_keys(context) || awaits_replicas(context, slot, &to->shard->id)) {
         return;
     }
@@ -386,11 +410,9 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
         wait_for(context, slot, 0);
     } else if (orr_slotmap_owns(node->context.slotmap, slot, &own->id)) {
         leave_owner(context, slot);
-    } else if (has_old_keys(node, slot)) {
-        orr_reply_error(context->reply, ERROR_OLD_KEYS);
     } else if (orr_node_has_left_over(node, slot)) {
         orr_reply_error(context->reply, ERROR_LEFT_OVER);
-    } else {
+    } else if (!orr_cluster_awaits_old_keys(context, (OrrSlotRange){slot, slot})) {
         take_slot(context, slot);
     }
 }

@@ -4,6 +4,7 @@
 #include "node/cluster/apply.h"
 #include "node/epoch_vote/kind.h"
 #include "node/raft/kind.h"
+#include "slotmap/history.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -192,6 +193,29 @@ follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
     (void)orr_map_apply(node, &change, out);
 }
 
+/* A node that has missed the last owner of a free slot learns of that one first. */
+static void
+follow_last_owners(OrrNode *node, OrrEffects *out)
+{
+    const OrrSlotMap *own = node->context.slotmap;
+    OrrSlotsRecord history[2];
+    uint32_t cursor = 0;
+    size_t count;
+
+    while ((count = orr_slotmap_next_history(node->consensus->map->slots, &cursor,
+                                             ORR_SLOT_COUNT - 1, history)) > 0) {
+        OrrSlotsRecord run = history[0];
+
+        for (uint32_t slot = run.range.first; count == 2 && slot < cursor;
+             slot = run.range.last + 1u) {
+            run.range = orr_slotmap_last_claim(own, slot, cursor - 1).range;
+            if (orr_slotmap_get(own, run.range.first).version < run.version) {
+                follow_run(node, &run, out);
+            }
+        }
+    }
+}
+
 static bool
 is_run(const OrrSlotView *view, const OrrSlotsRecord *run)
 {
@@ -281,6 +305,7 @@ follow_tables(OrrNode *node, bool is_first, OrrEffects *out)
     }
     drop_unmapped_primaries(node, out);
     if (orr_slotmap_digest(map->slots) != orr_slotmap_digest(node->context.slotmap)) {
+        follow_last_owners(node, out);
         follow_slots(node, out);
     }
     if (led != NULL) { /* after its JOIN, only this process can have asked for the shard */

@@ -1,6 +1,7 @@
 /* range.c - one move of ranges, at either side: its states, its slots, its messages. */
 #include "node/moves/ranges/range.h"
 #include "data/replication_node.h"
+#include "slotmap/history.h"
 
 #define BIT(state) (1u << ORR_RANGE_##state)
 #define SILENCE_MIN (2 * ORR_NS_PER_S)
@@ -199,20 +200,17 @@ orr_range_flush(OrrNode *node, OrrSlotRange range)
     }
 }
 
-/* Keys stay after DELSLOTS, at the shard that had the slots last. Under raft, a release by the
- * target has the version after that of the move. */
+/* Keys stay after DELSLOTS, at the shard that had the slots last. */
 static bool
 keeps_keys(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRecord *owner)
 {
-    bool has_log = node->context.members->voters_named;
+    OrrSlotsRecord last =
+        orr_slotmap_last_claim(node->context.slotmap, owner->range.first, owner->range.first);
 
-    if (!orr_id_is_none(&owner->shard)) {
-        return orr_id_equal(&owner->shard, orr_range_own_shard(node));
+    if (last.version != 0) {
+        return orr_id_equal(&last.shard, orr_range_own_shard(node));
     }
-    if (move->view.imports) {
-        return has_log ? owner->version == move->version + 1 : owner->version > move->version;
-    }
-    return !has_log || owner->version <= move->version || !move->was_handing_over;
+    return !move->view.imports || owner->version > move->version;
 }
 
 /* True if the slots have changed hands once more, so that the other end may have dropped its
@@ -255,12 +253,18 @@ void
 orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
 {
     uint64_t offset = orr_replication_offset(node->replication);
+    char absent[ORR_ID_HEX_SIZE + 1];
 
     orr_range_end_pause(node, move);
     move->was_handing_over = move->view.state == ORR_RANGE_HANDING_OVER;
     orr_range_enter(node, move, ORR_RANGE_CLEANING);
     if (move->listed) {
         orr_range_delete(node, move, all);
+    }
+    /* The move does not wait for an absent replica, which keeps its copies for now. */
+    if (orr_replication_offset(node->replication) != offset &&
+        orr_mates_find_absent(node, absent)) {
+        orr_node_note_drop(node);
     }
     if (orr_replication_offset(node->replication) == offset && move->round.doomed->len == 0) {
         orr_range_unlist(node, move);
@@ -396,21 +400,11 @@ orr_range_add_slot(GArray *slots, uint16_t slot)
 static void
 add_owners(const OrrSlotMap *map, OrrSlotRange range, GArray *owners)
 {
-    uint32_t cursor = range.first;
-
     for (uint32_t next = range.first; next <= range.last;) {
-        OrrSlotsRecord owner;
-        bool found = orr_slotmap_next(map, &cursor, range.last, &owner) == ORR_OK;
-        uint32_t end = found ? owner.range.first : range.last + 1u;
+        OrrSlotView view = orr_slotmap_get(map, (uint16_t)next);
+        OrrSlotsRecord owner = {view.shard, view.version,
+                                orr_slotmap_last_claim(map, next, range.last).range};
 
-        if (next < end) {
-            OrrSlotsRecord gap = {.range = {(uint16_t)next, (uint16_t)(end - 1)}};
-
-            g_array_append_val(owners, gap);
-        }
-        if (!found) {
-            return;
-        }
         g_array_append_val(owners, owner);
         next = owner.range.last + 1u;
     }
