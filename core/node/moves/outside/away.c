@@ -34,6 +34,8 @@ struct OrrAway {
     guint answered;    /* of these */
     GByteArray *input; /* of the server: what is not understood yet */
     char *error;       /* the first that came; or NULL */
+    bool paused;       /* The input waits for the end of CLIENT PAUSE. */
+    bool down;         /* The connection has ended. */
     OrrTime patience_ns;
     OrrTime until;
     OrrTime again_at; /* when there is more to be read */
@@ -336,9 +338,32 @@ give_up(OrrNode *node, OrrAway *away, OrrEffects *out)
 
 /* Steps */
 
+/* An answer may delete a key, and CLIENT PAUSE promises that nothing changes. The server does
+ * not cause that wait, so its time-out begins anew afterwards. */
+static bool
+waits_for_unpause(const OrrNode *node, OrrAway *away)
+{
+    if (away->paused) {
+        away->until = node->now.mono_ns + away->patience_ns;
+    }
+    away->paused = !away->copy && away->phase == AWAY_SENDING && away->input->len > 0 &&
+                   node->now.mono_ns < node->data.paused_until;
+    return away->paused;
+}
+
 static void
 look_after(OrrNode *node, OrrAway *away, OrrEffects *out)
 {
+    if (waits_for_unpause(node, away)) {
+        return;
+    }
+    if (away->down) {
+        if (orr_node_may_write(node)) {
+            (void)read_answers(node, away, out); /* the last words of the server */
+        }
+        give_up(node, away, out);
+        return;
+    }
     /* only who may write can delete: until then answers wait */
     if (orr_node_may_write(node) && !read_answers(node, away, out)) {
         finish(node, away, ERROR_UNREAD, out);
@@ -375,8 +400,12 @@ orr_away_deadline(const OrrNode *node)
 
     for (guint i = 0; i < list->len; i++) {
         const OrrAway *away = g_ptr_array_index(list, i);
+        OrrTime due = away->busy ? away->until : MIN(away->until, away->again_at);
 
-        deadline = MIN(deadline, away->busy ? away->until : MIN(away->until, away->again_at));
+        if (away->paused) {
+            due = MAX(node->data.paused_until, node->now.mono_ns);
+        }
+        deadline = MIN(deadline, due);
     }
     return deadline;
 }
@@ -410,15 +439,17 @@ orr_node_on_call(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         break;
     case ORR_CALL_HEARD:
         g_byte_array_append(away->input, bytes.data, (guint)bytes.size);
+        if (away->paused &&
+            away->input->len / ORR_AWAY_ANSWER_MAX > away->asked->len - away->answered) {
+            give_up(node, away, out); /* The server sends more than its answers can be. */
+        }
         break;
     case ORR_CALL_ROOM:
         away->busy = false;
         break;
     case ORR_CALL_DOWN:
-        if (orr_node_may_write(node)) {
-            (void)read_answers(node, away, out); /* the last words of the server */
-        }
-        give_up(node, away, out);
+        away->down = true;
+        look_after(node, away, out);
         break;
     }
 }

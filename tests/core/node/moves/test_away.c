@@ -323,7 +323,38 @@ test_a_move_of_the_slot_waits_for_the_answer(void)
     check_that_a_move_waits(true);
 }
 
+/* No key goes during CLIENT PAUSE. It goes afterwards, also if the time-out of MIGRATE has
+ * passed or the server has hung up meanwhile. */
+static void
+test_a_key_stays_during_a_pause(void)
+{
+    for (int way = 0; way < 3; way++) {
+        Box *box = rig();
+
+        (void)box_command(box, 0, SERVER "k 0 300");
+        T_EQ(box_call(box, 0, ORR_CALL_UP, ""), ORR_OK);
+        T_STR_EQ(box_command(box, 0, "CLIENT PAUSE 1000 WRITE"), "+OK\r\n");
+
+        say(box, "+OK\r\n");
+        if (way == 1) {
+            T_EQ(box_call(box, 0, ORR_CALL_DOWN, ""), ORR_OK);
+        }
+        box_run(box, 900 * ORR_NS_PER_MS);
+
+        T_STR_EQ(box_command(box, 0, "GET k"), "$1\r\nv\r\n");
+        g_string_truncate(box->reply, 0);
+        if (way == 2) {
+            (void)box_command(box, 0, "CLIENT UNPAUSE");
+        }
+        box_run(box, (way == 2 ? 1 : 101) * ORR_NS_PER_MS);
+        T_STR_EQ(box->reply->str, way == 2 ? "+OK\r\n+OK\r\n" : "+OK\r\n");
+        T_EQ(box_view(box, 0).key_count, 0);
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_a_key_stays_during_a_pause),
     TEST(test_a_move_of_the_slot_waits_for_the_answer),
     TEST(test_a_key_goes_when_it_has_arrived),
     TEST(test_nothing_is_sent_to_who_refuses_the_password),
