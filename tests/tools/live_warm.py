@@ -209,6 +209,17 @@ def source_is_lost(node, source, lose):
 def source_is_flushed(node):
     source = Cluster("orreryd", [1]).servers[0]
     source_is_lost(node, source, lambda: source.ask("FLUSHALL"))
+    resumes_after_a_dry_run(node, source)
+
+
+def resumes_after_a_dry_run(node, source):
+    node.ask("FLUSHALL")
+    source.ask("SETRANGE", "large", 3000000, "x")
+    node.ask("CONFIG", "SET", "maxmemory", int(node.ask("INFO", "memory").split(b"used_memory:")[1].split()[0]) * 10 // 9 + 2000000)
+    check("journal" in warm(node, source), "a run from a server stays unfinished")
+    node.ask("CONFIG", "SET", "maxmemory", 0)
+    has(warm(node, source, "--dry-run", "--match", "source:1"), "a dry run lists other keys", code=0, entries=1)
+    has(warm(node, source), "the unfinished run does not go on with that list", code=0, entries=3001)
 
 
 def rollback_selects_nothing(node):

@@ -265,6 +265,17 @@ digest_options(const Run *self)
     return digest;
 }
 
+/* A run may end between its listing and its load, as a dry run does. So the stored head names
+ * no options from here until the load, and no later run takes the new list for its own. */
+static bool
+disown_list(SimWarm *warm)
+{
+    SimJournalHead head = warm->journal->head;
+
+    head.request = 0;
+    return sim_journal_write(warm->journal, 0, orr_bytes(&head, sizeof head), &warm->error);
+}
+
 static bool
 list_source(Run *self, uint64_t request)
 {
@@ -279,7 +290,7 @@ list_source(Run *self, uint64_t request)
 
     if (head->request != request || !g_file_test(self->list_path, G_FILE_TEST_EXISTS)) {
         head->origin = stamp;
-        return sim_warm_list(warm, self->list_path, has(self, "hottest"));
+        return disown_list(warm) && sim_warm_list(warm, self->list_path, has(self, "hottest"));
     }
     if (head->origin != stamp) { /* The interrupted run may have passed keys that were lost. */
         head->position = 0;
