@@ -116,6 +116,7 @@ def bad_rows(node):
             ('{"key":"a","value":1}\n{"key":"b","value":x}\n', ":2:1: a value"), ('{"key":"a","value":1}\n\n{"key":"b","val', ":3:1: "),
             ("key,value,ttl\na,1,60\nb,trunc", ":3:1: the last row has 2 of 3"), ("a,1,60\nb,trunc", ":2:1: the last row has 2 of 3"),
             ("SET a 1\nLPUSH b 1\n", ":2:1: LPUSH"), ("HSET h a 1\nSET b 1\nHSET h b 1\n", ":3:1: the hash 'h'"),
+            ("".join(f"HSET h{n} a 1\n" for n in range(3000)) + "HSET h1234 b 1\n", ":3001:1: the hash 'h1234'"),
             (encode("SET", "a", 1) + encode("SET", "b", 1)[:-3], ":8:1: the file ends"), (gzip.compress(b"a,1\n"), "gzip -dk")]:
         done = orrery("warm", node, save(content))
         check(done.returncode == 65 and message in done.stderr, f"a bad row: {message}", done)

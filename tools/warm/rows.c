@@ -158,6 +158,7 @@ sim_rows_rewind(SimRows *rows)
     rows->at_end = false;
     rows->line = 1;
     rows->pair = 0;
+    rows->hash_count = rows->hash_room = 0;
     g_clear_pointer(&rows->hashes, g_free);
 }
 

@@ -5,7 +5,7 @@
  * The content tells the format. A pipe, or a text in UTF-16, is first copied into a temporary
  * file, because a run reads its source several times.
  *
- * Memory: a megabyte, or twice the largest row; up to 8 MiB more for the names of hashes.
+ * Memory: a megabyte, or twice the largest row; up to 32 bytes more for each hash.
  */
 #ifndef SIM_WARM_ROWS_H
 #define SIM_WARM_ROWS_H

@@ -5,7 +5,7 @@
 #include "rows_state.h"
 #include "wire/decimal.h"
 
-#define HASHES (1u << 20) /* names that are remembered; a later one may replace an earlier */
+#define HASH_ROOM_MIN 1024u
 #define SHOWN_MAX 60u
 #define SHOWN(bytes) (int)MIN((bytes).size, SHOWN_MAX), (const char *)(bytes).data
 
@@ -106,6 +106,33 @@ add_fields(GHashTable *fields, const OrrRequest *hset)
     }
 }
 
+/* Returns the place of a digest in the table of hashes, or the free place where it belongs. */
+static uint64_t *
+find_hash(const SimRows *self, uint64_t digest)
+{
+    size_t at = (size_t)(digest % self->hash_room);
+
+    while (self->hashes[at] != 0 && self->hashes[at] != digest) {
+        at = (at + 1) % self->hash_room;
+    }
+    return &self->hashes[at];
+}
+
+static void
+grow_hashes(SimRows *self)
+{
+    g_autofree uint64_t *old = self->hashes;
+    size_t old_room = self->hash_room;
+
+    self->hash_room = MAX(2 * old_room, HASH_ROOM_MIN);
+    self->hashes = g_new0(uint64_t, self->hash_room);
+    for (size_t i = 0; i < old_room; i++) {
+        if (old[i] != 0) {
+            *find_hash(self, old[i]) = old[i];
+        }
+    }
+}
+
 static SimRowResult
 finish_hash(SimRows *self, GHashTable *fields, OrrWarmEntry *entry)
 {
@@ -127,14 +154,16 @@ finish_hash(SimRows *self, GHashTable *fields, OrrWarmEntry *entry)
 
     uint64_t name = sim_value_hash(entry->key, 0);
 
-    self->hashes = self->hashes != NULL ? self->hashes : g_new0(uint64_t, HASHES);
-    if (self->hashes[name % HASHES] == name) {
+    if (self->hash_count++ >= self->hash_room / 4 * 3) {
+        grow_hashes(self);
+    }
+    if (*find_hash(self, name) != 0) {
         return SIM_ROWS_REFUSE(self,
                                "the hash '%.*s' has fields further up; keep the commands of a "
                                "key together",
                                SHOWN(entry->key));
     }
-    self->hashes[name % HASHES] = name;
+    *find_hash(self, name) = name;
     return SIM_ROW_FOUND;
 }
 

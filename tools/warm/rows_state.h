@@ -61,6 +61,8 @@ struct SimRows {
     GByteArray *dump;
     size_t pair;      /* of the MSET at the beginning of `rest` */
     uint64_t *hashes; /* digests of the names of hashes so far; or NULL */
+    size_t hash_count;
+    size_t hash_room;
 };
 
 /* Sets the error for the present line, and returns SIM_ROW_BAD. */
