@@ -93,6 +93,7 @@ def formats(node):
         "CR and padding": 'key , value , ttl\ra , "say ""hi"", é;\nbye" , 1h\r{b} , " x "\rc , , ',
         "dates": f'key\tvalue\texpires_at\na\t"say ""hi"", é;\nbye"\t{time.time() + 3600:.0f}\n{{b}}\t x \nc\t\nold\t1\t2001-01-01T00:00:00Z\n',
         "JSON Lines": lines, "a JSON array": "\ufeff[\r\n" + lines.replace("\n", ",\r\n") + "]",
+        "a null beside a ttl": lines.replace("3600", '3600,"expiry":null'),
         "RESP": encode("SETEX", "a", 3600, wanted[b"a"]) + encode("MSET", "{b}", " x ", "c", ""),
         "plain commands": 'SET a "say \\"hi\\", é;\\nbye"\r\n\r\nPEXPIRE a 3600000\r\nset {b} " x " nx\r\nSET c ""',
     }
@@ -117,6 +118,7 @@ def bad_rows(node):
             ("key,value,ttl\na,1,60\nb,trunc", ":3:1: the last row has 2 of 3"), ("a,1,60\nb,trunc", ":2:1: the last row has 2 of 3"),
             ("SET a 1\nLPUSH b 1\n", ":2:1: LPUSH"), ("HSET h a 1\nSET b 1\nHSET h b 1\n", ":3:1: the hash 'h'"),
             ("".join(f"HSET h{n} a 1\n" for n in range(3000)) + "HSET h1234 b 1\n", ":3001:1: the hash 'h1234'"),
+            ('{"key":"a","value":1,"keys":["x"]}\n', ":1:1: two members"),
             (encode("SET", "a", 1) + encode("SET", "b", 1)[:-3], ":8:1: the file ends"), (gzip.compress(b"a,1\n"), "gzip -dk")]:
         done = orrery("warm", node, save(content))
         check(done.returncode == 65 and message in done.stderr, f"a bad row: {message}", done)

@@ -190,7 +190,17 @@ take_member(SimRows *self, Cursor *cursor, Span *spans)
     if (first != '"') {
         g_string_append_len(scratch, (const char *)text, cursor->at - text);
     }
-    spans[column] = (Span){begin, scratch->len - begin, first != 'n'};
+    if (first == 'n') {
+        return true;
+    }
+    if (spans[column].given &&
+        !orr_bytes_equal(orr_bytes(scratch->str + spans[column].begin, spans[column].size),
+                         orr_bytes(scratch->str + begin, scratch->len - begin))) {
+        return fail(
+            cursor,
+            "two members with the same meaning differ, such as key and keys; rename one");
+    }
+    spans[column] = (Span){begin, scratch->len - begin, true};
     return true;
 }
 
