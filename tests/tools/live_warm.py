@@ -94,6 +94,8 @@ def formats(node):
         "dates": f'key\tvalue\texpires_at\na\t"say ""hi"", é;\nbye"\t{time.time() + 3600:.0f}\n{{b}}\t x \nc\t\nold\t1\t2001-01-01T00:00:00Z\n',
         "JSON Lines": lines, "a JSON array": "\ufeff[\r\n" + lines.replace("\n", ",\r\n") + "]",
         "a null beside a ttl": lines.replace("3600", '3600,"expiry":null'),
+        "minutes": clean.replace("ttl", "TTL (in min)").replace("3600", "60"), "hours": lines.replace('"ttl":3600', '"ttl (h)":1'),
+        "milliseconds": clean.replace("ttl", "TTL (MS)").replace("3600", "3600000"),
         "RESP": encode("SETEX", "a", 3600, wanted[b"a"]) + encode("MSET", "{b}", " x ", "c", ""),
         "plain commands": 'SET a "say \\"hi\\", é;\\nbye"\r\n\r\nPEXPIRE a 3600000\r\nset {b} " x " nx\r\nSET c ""',
     }

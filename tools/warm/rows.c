@@ -239,6 +239,7 @@ sim_rows_new(const char *path, SimRowsFormat format, const char *folder, GPtrArr
     self->room = READ_SIZE;
     self->buffer = g_malloc(self->room);
     self->newline = '\n';
+    self->ttl_unit_ms = 1000;
     self->scratch = g_string_new("");
     self->heading = g_string_new("");
     self->dump = g_byte_array_new();
@@ -375,6 +376,35 @@ text_of(OrrBytes cell, char text[CELL_SHOWN_MAX + 1])
     return g_strstrip(text);
 }
 
+int64_t
+sim_rows_unit_ms(OrrBytes title)
+{
+    static const struct {
+        const char *names;
+        int64_t ms;
+    } UNITS[] = {
+        {" ms msec msecs ", 1},
+        {" m min mins minute minutes ", 60000},
+        {" h hr hrs hour hours ", 3600000},
+        {" d day days ", 86400000},
+        {" w week weeks ", 604800000},
+    };
+    char text[CELL_SHOWN_MAX + 1];
+    char *word = strchr(text_of(title, text), '(');
+
+    if (word == NULL) {
+        return 1000;
+    }
+    word += g_ascii_strncasecmp(word, "(in ", 4) == 0 ? 4 : 1;
+    word[strspn(word, G_CSET_a_2_z G_CSET_A_2_Z)] = '\0';
+    for (size_t i = 0; i < G_N_ELEMENTS(UNITS); i++) {
+        if (sim_sheet_rank(UNITS[i].names, word) != SIZE_MAX) {
+            return UNITS[i].ms;
+        }
+    }
+    return g_ascii_strncasecmp(word, "milli", 5) == 0 ? 1 : 1000;
+}
+
 SimRowColumn
 sim_rows_column(OrrBytes title)
 {
@@ -397,10 +427,8 @@ sim_rows_column(OrrBytes title)
     (void)text_of(title, text);
     for (size_t i = 0; i < SIM_COLUMNS; i++) {
         if (sim_sheet_rank(NAMES[i], text) != SIZE_MAX) {
-            return i == SIM_COLUMN_TTL &&
-                           (strstr(text, "(ms") != NULL || strstr(text, "(milli") != NULL)
-                       ? SIM_COLUMN_TTL_MS
-                       : (SimRowColumn)i;
+            return i == SIM_COLUMN_TTL && sim_rows_unit_ms(title) == 1 ? SIM_COLUMN_TTL_MS
+                                                                       : (SimRowColumn)i;
         }
     }
     return SIM_COLUMNS;
@@ -526,7 +554,7 @@ sim_rows_make(SimRows *rows, const OrrBytes *cells, SimWarmRow *row)
          cells[SIM_COLUMN_EXPIRES_AT].size | cells[SIM_COLUMN_PRIORITY].size) == 0) {
         return SIM_ROW_FOUND;
     }
-    if (!read_ttl(rows, cells[SIM_COLUMN_TTL], 1000, &entry->ttl_ms) ||
+    if (!read_ttl(rows, cells[SIM_COLUMN_TTL], rows->ttl_unit_ms, &entry->ttl_ms) ||
         !read_ttl(rows, cells[SIM_COLUMN_TTL_MS], 1, &entry->ttl_ms) ||
         !read_date(rows, cells[SIM_COLUMN_EXPIRES_AT], &entry->expire_ms) ||
         !read_priority(rows, cells[SIM_COLUMN_PRIORITY], &row->priority)) {

@@ -152,6 +152,9 @@ accept_heading(SimRows *self, OrrBytes text, const Cells *cells)
             sim_rows_note(self, "left out, a column: ", cells->at[i]);
         }
     }
+    if (self->index[SIM_COLUMN_TTL] != SIZE_MAX) {
+        self->ttl_unit_ms = sim_rows_unit_ms(cells->at[self->index[SIM_COLUMN_TTL]]);
+    }
     if (self->heading_line > 1) {
         sim_rows_note(self, "left out, the lines above the heading", ORR_BYTES_EMPTY);
     }

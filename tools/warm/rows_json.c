@@ -183,6 +183,9 @@ take_member(SimRows *self, Cursor *cursor, Span *spans)
         sim_rows_note(self, "left out, a member: ", name);
         return skip_value(cursor, 0);
     }
+    if (column == SIM_COLUMN_TTL && first != 'n') {
+        self->ttl_unit_ms = sim_rows_unit_ms(name);
+    }
     g_string_truncate(scratch, begin);
     if (!(first == '"' ? take_string(cursor, scratch) : skip_value(cursor, 0))) {
         return false;

@@ -44,6 +44,7 @@ struct SimRows {
     bool at_end;   /* `rest` is all that is left */
     size_t line;   /* where `rest` begins */
     GString *scratch;
+    int64_t ttl_unit_ms; /* of the numbers in SIM_COLUMN_TTL */
 
     /* CSV */
     uint8_t separator;
@@ -73,6 +74,8 @@ struct SimRows {
 void sim_rows_skip(SimRows *rows, size_t size);
 /* Adds a note, unless it is there. */
 void sim_rows_note(SimRows *rows, const char *what, OrrBytes text);
+/* The unit that a title such as "TTL (min)" names; by default a second. */
+int64_t sim_rows_unit_ms(OrrBytes title);
 /* The column that a title means, or SIM_COLUMNS. */
 SimRowColumn sim_rows_column(OrrBytes title);
 /* Makes a row of its cells. A missing cell has NULL as its data. */
