@@ -378,6 +378,21 @@ def races(node):
         need(lambda: b"lww_active:0" in node.ask("INFO", "lww"), "the shard changes back")
 
 
+def finds_its_journal_after_a_join():
+    """Each node has a journal of its own, so the test does not depend on the order of their ids."""
+    nodes = [Cluster("orreryd", [1]).servers[0] for _ in range(2)]
+    paths = [save("a,1\n", f"joined{n}") for n in range(2)]
+    for node, path in zip(nodes, paths):
+        warm(node, path, "--keep-journal")
+    nodes[1].ask("FLUSHALL")
+    nodes[1].ask("CLUSTER", "RESET", "SOFT")
+    nodes[1].ask("CLUSTER", "MEET", "127.0.0.1", nodes[0].port)
+    need(lambda: nodes[1].ask("CLUSTER", "MYID") in nodes[0].ask("CLUSTER", "NODES"), "a node joins")
+    for path in paths:
+        said = warm(nodes[0], path)
+        check("finished run" in said["errors"], "the journal is found after a node has joined", said)
+
+
 def size_of(servers):
     return sum(server.ask("DBSIZE") for server in servers)
 
@@ -503,6 +518,7 @@ def on_files():
                  empty_source, source_is_flushed, counts_a_refusal_once, compares_unanswered_writes,
                  outlives_a_flush, notices_mass_deletes, notices_a_flush_while_it_compares, from_spread_hash, races, refusals):
         part(node)
+    finds_its_journal_after_a_join()
 
 
 {"files": on_files, "orreryd": on_orreryd, "valkey": on_valkey}[sys.argv[3]]()

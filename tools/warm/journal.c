@@ -21,7 +21,15 @@ digest_of(const SimServers *servers, guint index)
                           0);
 }
 
-/* The name does not depend on the node that the user names, since that one may fail. */
+static char *
+path_for(const char *folder, const char *source, uint64_t node)
+{
+    return g_strdup_printf("%s/warm-%016" G_GINT64_MODIFIER "x.journal", folder,
+                           sim_value_hash(orr_bytes_of_string(source), node));
+}
+
+/* The name does not depend on the node that the user names, since that one may fail. Nodes may
+ * have joined since an earlier run, so its journal may be named after any node. */
 char *
 sim_journal_path(const char *source, const SimServers *target)
 {
@@ -29,11 +37,15 @@ sim_journal_path(const char *source, const SimServers *target)
     uint64_t lowest = UINT64_MAX;
 
     for (guint i = 0; i < target->all->len; i++) {
+        g_autofree char *path = path_for(folder, source, digest_of(target, i));
+
+        if (g_file_test(path, G_FILE_TEST_EXISTS)) {
+            return g_steal_pointer(&path);
+        }
         lowest = MIN(lowest, digest_of(target, i));
     }
     (void)g_mkdir_with_parents(folder, 0700);
-    return g_strdup_printf("%s/warm-%016" G_GINT64_MODIFIER "x.journal", folder,
-                           sim_value_hash(orr_bytes_of_string(source), lowest));
+    return path_for(folder, source, lowest);
 }
 
 static bool
