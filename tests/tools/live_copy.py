@@ -201,6 +201,17 @@ def notices_a_flushed_source():
     check((process.returncode, said["source_failed"]) == (1, True), "a copy says that the source may have lost keys", said)
 
 
+def notices_half_a_hash(giver):
+    words = ["copy", giver, target, "--match", "half", "-y"]
+    giver.ask("HSET", "half", *range(200))
+    target.servers[1].ask("CONFIG", "SET", "maxmemory", 1)
+    has(report(*words), "a full shard refuses its fields of a hash", code=1, failed=1)
+    target.servers[1].ask("CONFIG", "SET", "maxmemory", 0)
+    has(report(*words), "the next run does not take the other fields for the whole hash", code=1, failed=1)
+    has(report(*words, "--replace"), "--replace completes it", code=0, copied=1)
+    has(report(*words), "and a whole hash is kept", code=0, existing=1)
+
+
 def to_single_server():
     single = Server("redis", source.spare_port, ["--cluster-enabled", "no"])
     connection = Connection(single.port)
@@ -236,4 +247,6 @@ notices_members_that_differ()
 notices_a_new_primary()
 notices_a_flushed_source()
 to_single_server()
+lone = Cluster("orreryd", [1]).servers[0]
+notices_half_a_hash(lone)
 finish()

@@ -132,6 +132,8 @@ copy_and_count_losses(SimCopy *copy, const SimCensus *census)
 
     for (guint i = 0; i < count; i++) {
         before[i] = count_evictions(target, i);
+        copy->spread |=
+            sim_walk_is_spread(&(SimWalk){.servers = target}, sim_server(target, i));
     }
     sim_copy_run(copy, census);
     for (guint i = 0; i < count; i++) {

@@ -12,7 +12,7 @@
 #define ROUND_SIZE (8u << 20) /* bytes of dumps in one round, judged by the round before */
 #define FIRST_BATCH 4u
 
-typedef enum Stage { LOOK, READ, WRITE, REPLACE, DONE } Stage;
+typedef enum Stage { LOOK, READ, WRITE, REPLACE, COUNT_KEPT, COUNT_SOURCE, DONE } Stage;
 
 typedef struct Job {
     OrrBytes key;
@@ -25,16 +25,23 @@ typedef struct Job {
     SimServer *server; /* that was asked last */
     bool asking;       /* `server` imports the slot, and is to be asked next */
     unsigned tries;
+    int64_t kept_fields; /* of the hash that the target had */
     SimAnswer *dump;
     SimAnswer *answer;
     SimAnswer *memory; /* only for a reader */
     int64_t expire_us; /* by the monotonic clock here, so clocks need not agree; 0: never */
 } Job;
 
+static bool
+is_at_source(const Job *job)
+{
+    return job->stage == READ || job->stage == COUNT_SOURCE;
+}
+
 static SimServers *
 side_of(const SimCopy *self, const Job *job)
 {
-    return job->stage == READ ? self->walk->servers : self->walk->target;
+    return is_at_source(job) ? self->walk->servers : self->walk->target;
 }
 
 static void
@@ -44,7 +51,7 @@ fail(SimCopy *self, Job *job, const char *why)
     g_string_truncate(self->last_reason, 0);
     sim_text_bytes(self->last_reason, job->key);
     g_string_append_printf(self->last_reason,
-                           " at the %s: ", job->stage == READ ? "source" : "target");
+                           " at the %s: ", is_at_source(job) ? "source" : "target");
     if (job->by_values &&
         (strstr(why, "unknown command") != NULL || strstr(why, "not supported") != NULL)) {
         g_string_append(self->last_reason, "it lacks this type, or is an older release: ");
@@ -91,7 +98,9 @@ ask(SimCopy *self, Job *job)
         return;
     }
     say_asking(side, job);
-    if (job->by_values) {
+    if (job->stage >= COUNT_KEPT) {
+        sim_servers_ask(side, job->server, &job->answer, "HLEN %b", job->key);
+    } else if (job->by_values) {
         ask_by_values(side, job);
     } else if (job->stage == LOOK) {
         sim_servers_ask(side, job->server, &job->answer, "EXISTS %b", job->key);
@@ -128,7 +137,9 @@ on_error(SimCopy *self, Job *job, const SimAnswer *error)
     if (sim_answer_has_code(error, "BUSYKEY") && job->stage == WRITE) {
         self->existing += !job->existed;
         job->existed = true;
-        job->stage = self->replace ? REPLACE : DONE;
+        job->stage = self->replace ? REPLACE : self->spread ? COUNT_KEPT : DONE;
+    } else if (sim_answer_has_code(error, "WRONGTYPE") && job->stage >= COUNT_KEPT) {
+        job->stage = DONE;
     } else if (foreign && !job->relabelled && !job->by_values && job->stage >= WRITE) {
         self->relabels = true;
     } else if ((foreign || strstr(error->text, "Bad data format") != NULL) && !job->by_values &&
@@ -160,6 +171,15 @@ take(SimCopy *self, Job *job)
     if (stage == LOOK) {
         self->existing += answer->integer != 0;
         self->new_bytes[orr_slot_of_key(job->key)] += answer->integer == 0 ? job->bytes : 0;
+    } else if (stage == COUNT_KEPT) {
+        job->kept_fields = answer->integer;
+        job->stage = COUNT_SOURCE;
+    } else if (stage == COUNT_SOURCE) {
+        if (job->kept_fields < answer->integer) {
+            fail(self, job,
+                 "the hash has fewer fields than at the source, so it may be half copied; "
+                 "--replace overwrites it");
+        }
     } else if (stage != READ) {
         self->copied++;
         self->by_values += job->by_values;

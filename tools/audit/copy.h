@@ -20,6 +20,8 @@ typedef struct SimCopyValue {
 typedef struct SimCopy {
     SimWalk *walk; /* with a target */
     bool replace;  /* keys that the target has already */
+    /* The target spreads hashes by field, so a RESTORE that fails may leave a part of one. */
+    bool spread;
     /* If it is set, it gets the values, and nothing is written to the target. */
     void (*reader)(void *context, const SimCopyValue *value);
     void *context;
