@@ -212,6 +212,18 @@ def notices_half_a_hash(giver):
     has(report(*words), "and a whole hash is kept", code=0, existing=1)
 
 
+def reads_few_large_values_at_once(giver):
+    for n in range(3):
+        giver.ask("SETRANGE", f"large{n}", 4 << 20, "x")
+    giver.ask("CONFIG", "RESETSTAT")
+    for server in target.servers:
+        server.ask("CLIENT", "PAUSE", 100000, "WRITE")
+    process = begin_slowly("copy", giver, target, "--match", "large*", "-y")
+    need(lambda: any(server.says("blocked_clients:1", "INFO", "clients") for server in target.servers), "the first write waits")
+    check(not giver.says("cmdstat_dump:calls=3", "INFO", "commandstats"), "a round ends at 8 MiB")
+    process.kill()
+
+
 def to_single_server():
     single = Server("redis", source.spare_port, ["--cluster-enabled", "no"])
     connection = Connection(single.port)
@@ -249,4 +261,5 @@ notices_a_flushed_source()
 to_single_server()
 lone = Cluster("orreryd", [1]).servers[0]
 notices_half_a_hash(lone)
+reads_few_large_values_at_once(lone)
 finish()

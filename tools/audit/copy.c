@@ -9,7 +9,7 @@
 
 #define TRIES 10u /* of one step of a key; the waits between them add up to about 10 s */
 #define BACK_OFF_US 10000u
-#define ROUND_SIZE (8u << 20) /* bytes of dumps in one round, judged by the round before */
+#define ROUND_SIZE (8u << 20) /* bytes in one round, by the census and the round before */
 #define FIRST_BATCH 4u
 
 typedef enum Stage { LOOK, READ, WRITE, REPLACE, COUNT_KEPT, COUNT_SOURCE, DONE } Stage;
@@ -250,11 +250,13 @@ run_all(SimCopy *self, const SimCensus *census, Stage first)
         Job jobs[SIM_WALK_BATCH_MAX];
         const SimCensusKey *next = sim_census_key(census, walk->done);
         size_t count = 0;
+        uint64_t bytes = 0;
         uint64_t before = walk->servers->received_bytes;
 
         for (; count < MIN(batch, keys->len - walk->done) &&
-               next[count].database == next->database;
+               next[count].database == next->database && bytes < ROUND_SIZE;
              count++) {
+            bytes += first == READ ? next[count].bytes : 0;
             jobs[count] = (Job){.key = sim_bytes_of(next[count].name),
                                 .bytes = next[count].bytes,
                                 .stage = first};
