@@ -539,6 +539,16 @@ orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, OrrEff
     }
 }
 
+static void
+give_up_attempt(OrrNode *node, OrrEffects *out)
+{
+    OrrConsensusSaved *saved = &node->consensus->saved;
+
+    saved->needs_log = true;
+    saved->left_log = MAX(saved->left_log, 1); /* for find_gap() */
+    release(node, out);
+}
+
 /* Nobody else can tell the result of the attempt. The node stops serving, and then either finds
  * the log at other members or founds one with them (ORPHAN_WAITS). It refuses the frames of a
  * forgotten node, and those of a process that another has followed (ORPHAN_IGNORES). */
@@ -549,9 +559,7 @@ orr_founding_on_forgotten(OrrNode *node, const OrrId *id, OrrEffects *out)
 
     if (self->phase == ORR_PHASE_AGREED && orr_id_equal(id, &self->saved.founder) &&
         !orr_id_equal(id, &node->sender.self)) {
-        self->saved.needs_log = true;
-        self->saved.left_log = MAX(self->saved.left_log, 1); /* for find_gap() */
-        release(node, out);
+        give_up_attempt(node, out);
     }
 }
 
@@ -587,6 +595,8 @@ pursue_attempt(OrrNode *node, OrrEffects *out)
         } else if (own_disk(node) == self->saved.founder_disk ||
                    (own_disk(node) != 0 && self->saved.needs_log)) {
             release(node, out); /* the attempt has ended with the previous process */
+        } else if (own_disk(node) != 0) {
+            give_up_attempt(node, out); /* The lost Raft files had the result. */
         }
     } else if (have_all_agreed(node)) {
         start_log(node, out);

@@ -222,6 +222,27 @@ test_dead_founder_is_forgotten(void)
     box_free(box);
 }
 
+/* The founder dies when the others have agreed, and returns without its Raft files. */
+static void
+test_founder_without_its_files_begins_again(void)
+{
+    Box *box = switching(3, 1);
+    Trial trial = {.blow = CRASH_RECEIVER, .left = 4};
+
+    box->context = &trial;
+    box->on_frame = strike_at_agreement;
+    restart_with(box, 5, ORR_COORDINATION_RAFT);
+    run(box, 3 * N);
+    T_REQUIRE(box->nodes[0].node == NULL);
+
+    box_drop_file(box, 0, ORR_FILE_RAFT);
+    box_boot(box, 0);
+    run(box, 5 * N);
+    T_TRUE(is_whole(box));
+    T_EQ(box_owner(box, ORR_SLOT_COUNT - 1), 2);
+    box_free(box);
+}
+
 /* Cuts the founder off at its first message after the start of the log. */
 static bool
 cut_at_start(Box *box, size_t from, size_t to, const OrrMessage *message)
@@ -526,6 +547,7 @@ static const Test tests[] = {
     TEST(test_a_silent_seed_is_named),
     TEST(test_founding_survives_a_fault_at_each_message),
     TEST(test_dead_founder_is_forgotten),
+    TEST(test_founder_without_its_files_begins_again),
     TEST(test_old_voters_alone_renew_no_lease),
     TEST(test_running_cluster_switches),
     TEST(test_failover_does_not_wait_for_a_leader),
