@@ -25,6 +25,7 @@
 #include "election/kinds.h"
 #include "membership/lease_length.h"
 #include "node/raft/kind.h"
+#include "raft/members.h"
 
 #define MARGIN 50 /* a primary uses a lease for its length less this part, for clock rates */
 #define HURRY_FIRST (2 * ORR_NS_PER_MS)
@@ -149,6 +150,34 @@ have_fences_closed(const OrrNode *node, uint64_t index)
     return index <= map->index;
 }
 
+/* True if each vote in `some` is also one in `all`. */
+static bool
+has_votes_of(const OrrRaftMembers *all, const OrrRaftMembers *some)
+{
+    for (size_t i = 0; i < some->count; i++) {
+        const OrrRaftMember *voter = &some->member[i];
+
+        if (voter->disk != 0 &&
+            !orr_raft_members_votes(all, orr_raft_members_find(all, &voter->id), voter->disk)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The index for GRANT_NAMES. A configuration that changes no vote, such as the leader's wish,
+ * does not count before it is applied: full disks may keep it from its commit for long. */
+static uint64_t
+last_voters_index(const OrrNode *node)
+{
+    const OrrRaftMembers *applied = &node->consensus->map->voters;
+    const OrrRaftMembers *last = orr_raft_members(node->consensus->log.raft);
+    bool is_same = !last->joint && !applied->joint && has_votes_of(last, applied) &&
+                   has_votes_of(applied, last);
+
+    return is_same ? applied->index : last->index;
+}
+
 static void
 answer_request(OrrNode *node, const OrrMember *peer, const OrrPulseLog *request,
                OrrPulseLog *answer)
@@ -165,7 +194,7 @@ answer_request(OrrNode *node, const OrrMember *peer, const OrrPulseLog *request,
         answer->fence = request->fence;
     }
     if (answer->reign != 0 || answer->fence != 0) {
-        answer->voters = orr_raft_members(self->log.raft)->index;
+        answer->voters = last_voters_index(node);
         answer->disk = orr_raft_status(self->log.raft).disk;
     }
 }

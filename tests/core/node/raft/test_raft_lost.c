@@ -421,7 +421,25 @@ test_a_sole_voter_yields_to_a_fork(void)
     box_free(box);
 }
 
+/* One voter is dead, and the disk of another is full. The leader cannot commit its wish for a
+ * new voter, and the cluster goes on serving. */
+static void
+test_an_uncommitted_wish_ends_no_lease(void)
+{
+    Box *box = running(1, 3);
+
+    box->nodes[2].disk_fails = true;
+    box_kill(box, 1);
+    run(box, 8 * N);
+
+    T_TRUE(orr_raft_members(box->nodes[0].node->consensus->log.raft)->index >
+           box_view(box, 0).log_applied);
+    T_EQ(box_owner(box, 0), 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_uncommitted_wish_ends_no_lease),
     TEST(test_a_sole_voter_yields_to_a_fork),
     TEST(test_a_node_from_after_the_backup_is_not_followed),
     TEST(test_a_shortened_file_counts_as_damaged),
