@@ -298,7 +298,8 @@ acknowledge(OrrRaft *self)
     }
 }
 
-/* The follower asks for more only when it has stored the last answer. */
+/* The follower asks for more when it has stored the last answer. Committed entries are safe on
+ * other disks, so it does not wait for a disk that fails or hangs. */
 G_GNUC_NO_INLINE static void
 fetch(OrrRaft *self)
 {
@@ -310,7 +311,9 @@ fetch(OrrRaft *self)
                            .commit = self->state.commit,
                            .offset = incoming->bytes != NULL ? incoming->bytes->len : 0};
 
-    if (!self->storage.writing && (orr_raft_health(self) & RAFT_BLOCKED) == 0) {
+    if ((orr_raft_promises_stored(self) || self->storage.synced_term != 0) &&
+        !(self->storage.writing && orr_raft_is_recent(self, self->storage.began_ns)) &&
+        orr_raft_log_size(self) < self->config.log_size_max) {
         self->fetch_due = false;
         if (!orr_id_is_none(&request.to.id)) {
             orr_raft_send(self, &request, ORR_LANE_CONTROL);
@@ -325,10 +328,7 @@ orr_raft_flush_follower(OrrRaft *self)
     if (self->incoming.bytes != NULL && self->incoming.index <= self->state.commit) {
         orr_raft_drop_incoming(self);
     }
-    if (!orr_raft_promises_stored(self)) {
-        return;
-    }
-    if (orr_raft_knows_leader(self)) {
+    if (orr_raft_promises_stored(self) && orr_raft_knows_leader(self)) {
         acknowledge(self);
     }
     if (self->fetch_due) {

@@ -240,6 +240,7 @@ orr_raft_leave_log(OrrRaft *raft)
 
     raft->storage = old.storage;
     raft->storage.written.index = raft->storage.stored.index = 0;
+    raft->storage.written_term = raft->storage.synced_term = 0;
     raft->storage.promises++;
     raft->storage.held_count = 0;
     raft->storage.new_file_due = true;

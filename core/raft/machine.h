@@ -112,7 +112,9 @@ typedef struct RaftStorage {
     uint64_t promises;
     RaftMark written;
     RaftMark stored;
-    uint64_t op; /* of the last write */
+    uint64_t written_term;
+    uint64_t synced_term; /* of the last synced block since BOOT; 0: none names this log */
+    uint64_t op;          /* of the last write */
     bool writing;
     bool marking; /* the block is stored, and its mark is being synced */
     bool new_file_due;

@@ -90,7 +90,7 @@ emit(OrrRaft *self, const RaftMessage *message, OrrLane lane)
 {
     size_t size = RAFT_MESSAGE_HEAD + message->payload.size;
 
-    g_assert(orr_raft_promises_stored(self));
+    g_assert(orr_raft_promises_stored(self) || message->type == RAFT_FETCH);
     orr_raft_message_encode(message, orr_effects_reserve(self->out, size));
     orr_effects_commit_send(self->out, &message->to.address, lane, size);
 }
@@ -106,6 +106,9 @@ orr_raft_send(OrrRaft *self, RaftMessage *message, OrrLane lane)
     message->log_id = self->state.log_id;
     message->term = self->state.term;
     if (orr_raft_promises_stored(self)) {
+        emit(self, message, lane);
+    } else if (message->type == RAFT_FETCH) {
+        message->term = storage->synced_term; /* The receiver ignores the term of a fetch. */
         emit(self, message, lane);
     } else if (lane == ORR_LANE_CONTROL && storage->held_count < RAFT_HELD_MAX) {
         g_assert(message->payload.size == 0);
@@ -189,6 +192,9 @@ orr_raft_on_stored(OrrRaft *self, OrrStatus status)
     bool promises_waited = !orr_raft_promises_stored(self);
 
     g_assert(storage->writing);
+    if (status == ORR_OK) {
+        storage->synced_term = storage->written_term;
+    }
     if (status == ORR_OK && !storage->marking &&
         (!self->config.one_sync || storage->file.sequence == 1)) {
         storage->marking = true;
@@ -290,6 +296,7 @@ orr_raft_flush_storage(OrrRaft *self)
         write_change(self, state);
     }
     storage->written = all;
+    storage->written_term = state->term;
     storage->writing = true;
     storage->marking = false;
     storage->began_ns = self->now_ns;

@@ -438,7 +438,33 @@ test_an_uncommitted_wish_ends_no_lease(void)
     box_free(box);
 }
 
+/* A primary whose disk is full or hangs serves reads after a change of the voters, also under
+ * a new leader. */
+static void
+test_a_primary_with_a_bad_disk_follows_the_voters(void)
+{
+    for (unsigned trial = 0; trial < 3; trial++) {
+        Box *box = box_of(5, 0, ORR_COORDINATION_RAFT);
+
+        for (size_t i = 0; i < box->count; i++) {
+            box->nodes[i].config.settings.max_voters = 3;
+            box_boot(box, i);
+        }
+        run(box, 2 * N);
+        T_REQUIRE(box_view(box, 0).log_leader && !box_view(box, 4).votes);
+        box->nodes[4].disk_fails = trial < 2;
+        box->nodes[4].disk_stalls = trial == 2;
+        box_kill(box, trial);
+        run(box, 9 * N);
+
+        T_TRUE(box_view(box, 3).votes);
+        T_EQ(box_owner(box, ORR_SLOT_COUNT - 1), 4);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_primary_with_a_bad_disk_follows_the_voters),
     TEST(test_an_uncommitted_wish_ends_no_lease),
     TEST(test_a_sole_voter_yields_to_a_fork),
     TEST(test_a_node_from_after_the_backup_is_not_followed),
