@@ -608,6 +608,7 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
     row = orr_consensus_peer(node, &peer->id);
     row->applied = MAX(row->applied, log->applied);
     row->is_fit = (log->flags & ORR_PULSE_LOG_FIT) != 0;
+    row->is_blocked = (log->flags & ORR_PULSE_LOG_BLOCKED) != 0;
     if (message->type == ORR_MESSAGE_PING && log->voters > row->lease_voters) {
         row->lease_voters = log->voters;
         orr_voters_end_joint(node);

@@ -7,6 +7,7 @@
 #define TIMEOUT_SHARE 4              /* the election timeout is this part of the node timeout */
 #define HEARTBEAT_SHARE 3            /* and a leader's heartbeat this part of that */
 #define COMPACT_SIZE_MIN (32u << 10) /* bytes of entries */
+#define HUNG_TIMEOUTS 4              /* A write hangs after this many node timeouts. */
 #define HURRY_PAUSE (20 * ORR_NS_PER_MS)
 
 static OrrTime
@@ -162,7 +163,11 @@ orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new
 bool
 orr_raft_log_is_blocked(const OrrNode *node)
 {
-    return node->data.disk_failed || node->consensus->log.raft->storage.failed;
+    const RaftStorage *storage = &node->consensus->log.raft->storage;
+
+    return node->data.disk_failed || storage->failed ||
+           (storage->writing && node->now.mono_ns - storage->began_ns >
+                                    HUNG_TIMEOUTS * node->config.settings.node_timeout_ns);
 }
 
 /* Effects */

@@ -32,16 +32,28 @@ votes(const OrrNode *node, const OrrClusterMap *map, const OrrId *id)
     return map->index == 0 && orr_id_equal(id, &node->sender.self); /* the founder must */
 }
 
+/* The Raft machine knows only its own members, and hears nothing from one that cannot store the
+ * term. So the member's probes count, too, unless it has stored the whole log. */
+static bool
+has_bad_disk(const OrrNode *node, const OrrId *id)
+{
+    const OrrConsensus *self = node->consensus;
+    OrrConsensusPeer *peer = orr_consensus_peer(node, id);
+    OrrRaftProgress progress;
+
+    if (orr_raft_progress(self->log.raft, id, &progress) != ORR_OK) {
+        return peer->is_blocked;
+    }
+    peer->is_blocked |= progress.blocked && progress.answers;
+    return progress.blocked || (peer->is_blocked && progress.match_index < self->map->index);
+}
+
 static bool
 is_healthy(const OrrNode *node, const OrrMember *member)
 {
-    OrrRaftProgress progress = {.blocked = false};
-    bool listed =
-        orr_raft_progress(node->consensus->log.raft, &member->id, &progress) == ORR_OK;
-
     return member == orr_node_self(node) ||
            (member->state == ORR_MEMBER_ALIVE && orr_member_answers(member) &&
-            member->probe.answered != 0 && !(listed && progress.blocked));
+            member->probe.answered != 0 && !has_bad_disk(node, &member->id));
 }
 
 /* True if a healthy member has this one's address, as after a start with an empty directory. */

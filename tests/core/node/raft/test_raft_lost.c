@@ -463,7 +463,47 @@ test_a_primary_with_a_bad_disk_follows_the_voters(void)
     }
 }
 
+/* The first choice for a dead voter's place has a disk that is full or hangs. The leader takes
+ * the next one, and appends only a few entries. */
+static void
+test_a_member_with_a_bad_disk_gets_no_vote(void)
+{
+    for (unsigned trial = 0; trial < 3; trial++) {
+        Box *box = running(1, 6);
+        uint64_t applied = box_view(box, 6).log_applied;
+
+        T_REQUIRE(!box_view(box, 5).votes && !box_view(box, 6).votes);
+        box->nodes[5].disk_fails = trial < 2;
+        box->nodes[5].disk_stalls = trial == 2;
+        box_kill(box, trial);
+        run(box, 12 * N);
+
+        T_TRUE(box_view(box, 6).votes);
+        T_TRUE(box_view(box, 6).log_applied < applied + 12);
+        box_free(box);
+    }
+}
+
+/* A voter that cannot store the term of a new leader never answers it, and is replaced. */
+static void
+test_a_voter_that_stores_no_term_is_replaced(void)
+{
+    Box *box = running(1, 5);
+
+    T_REQUIRE(box_view(box, 0).log_leader && !box_view(box, 5).votes);
+    box->nodes[3].disk_fails = true;
+    box_kill(box, 0);
+    run(box, N);
+    box_boot(box, 0);
+    run(box, 7 * N);
+
+    T_TRUE(box_view(box, 5).votes);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_member_with_a_bad_disk_gets_no_vote),
+    TEST(test_a_voter_that_stores_no_term_is_replaced),
     TEST(test_a_primary_with_a_bad_disk_follows_the_voters),
     TEST(test_an_uncommitted_wish_ends_no_lease),
     TEST(test_a_sole_voter_yields_to_a_fork),
