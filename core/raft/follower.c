@@ -50,6 +50,17 @@ has_entry(const RaftLog *log, uint64_t index, uint64_t term)
     return index < log->base || (index <= log->last && orr_raft_log_term(log, index) == term);
 }
 
+/* The snapshots of two peers may differ, and each would displace the other's pieces. So a
+ * follower fetches from no other peer while the pieces of one keep coming. */
+static bool
+awaits_other_sender(const OrrRaft *self, const OrrId *peer)
+{
+    const RaftIncoming *incoming = &self->incoming;
+
+    return incoming->bytes != NULL && !orr_id_equal(&incoming->sender, peer) &&
+           orr_raft_is_recent(self, incoming->grown_ns);
+}
+
 /* Returns false if the member must not act on the request. */
 static bool
 accept_sender(OrrRaft *self, const RaftMessage *request)
@@ -207,16 +218,24 @@ add_piece(OrrRaft *self, const RaftMessage *request)
     RaftIncoming *incoming = &self->incoming;
 
     if (incoming->index != request->index || incoming->checksum != request->commit) {
-        if (request->offset != 0 || request->payload.size == 0) {
+        if (request->offset != 0 || request->payload.size == 0 ||
+            (is_relayed(request) && awaits_other_sender(self, &request->from.id))) {
             return 0;
         }
         orr_raft_drop_incoming(self);
-        *incoming = (RaftIncoming){request->index, request->commit, g_byte_array_new()};
+        *incoming = (RaftIncoming){
+            .index = request->index, .checksum = request->commit, .bytes = g_byte_array_new()};
     }
     if (request->offset == incoming->bytes->len && request->payload.size > 0) {
         g_byte_array_append(incoming->bytes, request->payload.data,
                             (guint)request->payload.size);
+        incoming->sender = request->from.id;
+        incoming->grown_ns = self->now_ns;
         self->fetch_due |= is_relayed(request);
+        if (is_relayed(request) && request->from.address.bus_port != 0 &&
+            !orr_id_equal(&self->source.id, &request->from.id)) {
+            self->source = request->from;
+        }
     }
     return incoming->bytes->len;
 }
@@ -339,8 +358,10 @@ orr_raft_flush_follower(OrrRaft *self)
 void
 orr_raft_fetch(OrrRaft *raft, const OrrId *peer, const OrrAddress *address)
 {
-    raft->source =
-        (RaftContact){*peer, address != NULL ? *address : (OrrAddress){.port = 0}, 0};
-    raft->fetch_due = true;
+    if (!awaits_other_sender(raft, peer)) {
+        raft->source =
+            (RaftContact){*peer, address != NULL ? *address : (OrrAddress){.port = 0}, 0};
+        raft->fetch_due = true;
+    }
     raft->due = true;
 }

@@ -96,6 +96,8 @@ typedef struct RaftIncoming {
     uint64_t index;
     uint64_t checksum;
     GByteArray *bytes; /* or NULL */
+    OrrId sender;      /* of the last piece */
+    OrrTime grown_ns;
 } RaftIncoming;
 
 /* Entries pass from the log to `written` to `stored`. The same holds for promises: changes of

@@ -371,7 +371,36 @@ test_a_snapshot_may_be_larger_than_the_log(void)
     story_end(rig);
 }
 
+/* A member asks two peers in turns, whose snapshots differ. It finishes one of them, also if
+ * the first peer dies. */
+static void
+test_a_fetch_keeps_to_one_snapshot(void)
+{
+    for (unsigned dies = 0; dies < 2; dies++) {
+        Meter meter = {0};
+        Rig *rig = metered_story(2, &meter);
+
+        rig->padding = 20000;
+        for (size_t peer = S1; peer <= S2; peer++) {
+            story_propose(rig, S1, 50, 87);
+            T_EQ(rig_compact(rig, peer), ORR_OK);
+        }
+        rig->network.latency_ns = HEARTBEAT_NS / 10;
+        for (size_t turn = 0; turn < 30; turn++) {
+            const OrrRaftMember *peer = &rig->list[turn % 2];
+
+            orr_raft_fetch(rig->members[S3].raft, &peer->id, &peer->address);
+            rig_run(rig, HEARTBEAT_NS);
+            rig_isolate(rig, S1, dies);
+        }
+
+        T_EQ(rig->members[S3].commands, 100);
+        story_end(rig);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_fetch_keeps_to_one_snapshot),
     TEST(test_a_snapshot_may_be_larger_than_the_log),
     TEST(test_reordering_does_not_multiply_a_snapshot),
     TEST(test_proposals_are_batched),
