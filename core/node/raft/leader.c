@@ -3,6 +3,7 @@
  * nodes fetch committed entries from any peer that has them. */
 #include "node/moves/moves.h"
 #include "node/raft/kind.h"
+#include "raft/machine.h"
 
 #define MEMBERS_FEW 64u /* the leader tells so many of each entry; more hear it in probes */
 
@@ -81,6 +82,31 @@ is_known(const OrrNode *node, const OrrMapEntry *entry, uint64_t term)
            peer->appended.ticket == entry->ticket && peer->appended.number == entry->number;
 }
 
+/* The map counts a voter that has lost its Raft files as one that stays. True if such voters
+ * and `gone` leave no majority, so that a FORGET must wait until their votes are back. */
+static bool
+needs_vote_of(const OrrNode *node, const OrrId *gone, bool old)
+{
+    const OrrRaft *raft = node->consensus->log.raft;
+    bool has_lost_disk = false;
+    int lead = 0;
+
+    for (size_t i = 0; i < raft->members.count; i++) {
+        const OrrRaftMember *voter = &raft->members.member[i];
+        bool had_vote = raft->members.joint || raft->members.index > raft->state.commit;
+        uint64_t disk = !old ? voter->disk : had_vote ? voter->old_disk : 0;
+        bool is_lost = raft->peers[i].disk != 0 && raft->peers[i].disk != disk;
+        bool stays = !orr_id_equal(&voter->id, gone) &&
+                     orr_cluster_map_member(node->consensus->map, &voter->id) != NULL;
+
+        if (disk != 0) {
+            has_lost_disk |= is_lost;
+            lead += stays && !is_lost ? 1 : -1;
+        }
+    }
+    return has_lost_disk && lead <= 0;
+}
+
 static bool
 is_allowed(OrrNode *node, const OrrMember *proposer, const OrrMapEntry *entry, OrrEffects *out)
 {
@@ -89,6 +115,10 @@ is_allowed(OrrNode *node, const OrrMember *proposer, const OrrMapEntry *entry, O
 
     if (entry->type == ORR_MAP_ENTRY_FENCE) {
         return orr_node_shard_is_dead(node, &entry->subject);
+    }
+    if (entry->type == ORR_MAP_ENTRY_FORGET) {
+        return !needs_vote_of(node, &entry->subject, false) &&
+               !needs_vote_of(node, &entry->subject, true);
     }
     if (entry->type != ORR_MAP_ENTRY_PRIMARY) {
         return entry->type != ORR_MAP_ENTRY_FOUND;

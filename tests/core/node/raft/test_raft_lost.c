@@ -501,7 +501,29 @@ test_a_voter_that_stores_no_term_is_replaced(void)
     box_free(box);
 }
 
+/* One of three voters has lost its Raft files. A FORGET of another waits until it votes. */
+static void
+test_forget_waits_for_a_voter_without_its_files(void)
+{
+    Box *box = running(1, 2);
+
+    box_kill(box, 2);
+    box_drop_file(box, 2, ORR_FILE_RAFT);
+    box->nodes[2].disk_ns = 20 * MS;
+    box_boot(box, 2);
+    while (!box_traced(box, "the member has a new disk")) {
+        box_run(box, MS);
+    }
+    (void)ask_about(box, 0, "CLUSTER FORGET", 1);
+    run(box, 3 * N);
+
+    T_STR_EQ(box->reply->str, "+OK\r\n");
+    T_EQ(box_owner(box, 0), 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_forget_waits_for_a_voter_without_its_files),
     TEST(test_a_member_with_a_bad_disk_gets_no_vote),
     TEST(test_a_voter_that_stores_no_term_is_replaced),
     TEST(test_a_primary_with_a_bad_disk_follows_the_voters),
