@@ -2,6 +2,9 @@
 #include "check.h"
 
 #include "map/map.h"
+#include "slotmap/history.h"
+
+#include <orrery/orrery.h>
 
 /* Members 1 and 2 lead the shards 1 and 2, with half of the slots each. Member 3 is a replica
  * in shard 1. The process of a member has the member's number. */
@@ -431,7 +434,40 @@ test_each_format_is_read(void)
     }
 }
 
+static void
+test_a_snapshot_has_the_last_owners(void)
+{
+    g_autoptr(OrrClusterMap) map = orr_cluster_map_new();
+    g_autoptr(OrrClusterMap) copy = orr_cluster_map_new();
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+    OrrSlotsRecord last[200] = {0};
+    OrrRng rng = orr_rng_new(1);
+
+    for (map->epoch = 1; map->epoch < 100; map->epoch++) {
+        uint16_t first = (uint16_t)orr_rng_below(&rng, 190);
+        OrrSlotsRecord claim = {{{(uint8_t)orr_rng_below(&rng, 3)}},
+                                map->epoch,
+                                {first, (uint16_t)(first + orr_rng_below(&rng, 10))}};
+
+        (void)orr_slotmap_claim(map->slots, &claim);
+        for (size_t i = first; i <= claim.range.last && !orr_id_is_none(&claim.shard); i++) {
+            last[i] = claim;
+        }
+    }
+    orr_cluster_map_encode(map, bytes);
+    T_REQUIRE(orr_cluster_map_decode(copy, orr_bytes(bytes->data, bytes->len)));
+
+    T_TRUE(orr_cluster_map_digest(copy) == orr_cluster_map_digest(map));
+    for (uint32_t slot = 0; slot < G_N_ELEMENTS(last); slot++) {
+        OrrSlotsRecord found = orr_slotmap_last_claim(copy->slots, slot, slot);
+
+        T_EQ(found.version, last[slot].version);
+        T_TRUE(orr_id_equal(&found.shard, &last[slot].shard));
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_a_snapshot_has_the_last_owners),
     TEST(test_last_member_stays),
     TEST(test_each_format_is_read),
     TEST(test_only_a_settled_primary_shortens_leases),
