@@ -166,13 +166,15 @@ has_votes_of(const OrrRaftMembers *all, const OrrRaftMembers *some)
 }
 
 /* The index for GRANT_NAMES. A configuration that changes no vote, such as the leader's wish,
- * does not count before it is applied: full disks may keep it from its commit for long. */
+ * does not count before it is applied: full disks may keep it from its commit for long. It must
+ * be the very next entry, so that no other configuration lies between. */
 static uint64_t
 last_voters_index(const OrrNode *node)
 {
     const OrrRaftMembers *applied = &node->consensus->map->voters;
     const OrrRaftMembers *last = orr_raft_members(node->consensus->log.raft);
-    bool is_same = !last->joint && !applied->joint && has_votes_of(last, applied) &&
+    bool is_same = last->index == node->consensus->map->index + 1 && !last->joint &&
+                   !applied->joint && has_votes_of(last, applied) &&
                    has_votes_of(applied, last);
 
     return is_same ? applied->index : last->index;
