@@ -44,6 +44,20 @@ orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
     }
 }
 
+/* A snapshot has no FORGET entries; it only lacks their subjects. */
+void
+orr_follow_snapshot(OrrNode *node, const GArray *before)
+{
+    for (guint i = 0; i < before->len; i++) {
+        const OrrId *id = &g_array_index(before, OrrClusterMember, i).id;
+        const OrrMember *member = orr_members_find(node->context.members, id);
+
+        if (member != NULL && orr_cluster_map_member(node->consensus->map, id) == NULL) {
+            orr_consensus_peer(node, id)->forgotten_incarnation = member->incarnation;
+        }
+    }
+}
+
 /* A node that was away for a whole ban still knows the dead member, and tells the others of it.
  * The new ban lasts only until gossip has reached all. */
 void

@@ -379,6 +379,8 @@ OrrMember *orr_relay_receive(OrrNode *node, const OrrMember *peer, OrrMove *head
 void orr_follow_map(OrrNode *node, OrrEffects *out);
 /* Call it for an accepted FORGET. */
 void orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out);
+/* Call it after a snapshot has replaced the map, with the rows of the members before. */
+void orr_follow_snapshot(OrrNode *node, const GArray *before);
 void orr_follow_forget_again(OrrNode *node, OrrEffects *out);
 void orr_follow_voters(OrrNode *node);
 

@@ -284,8 +284,12 @@ apply_item(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
     if (item->type == ORR_RAFT_ITEM_ENTRY) {
         apply_entry(node, item, out);
     } else if (item->type == ORR_RAFT_ITEM_SNAPSHOT) {
+        g_autoptr(GArray) before = g_array_ref(self->map->members);
+
         self->log.snapshot_size = item->bytes.size;
-        if (!orr_cluster_map_decode(self->map, item->bytes)) {
+        if (orr_cluster_map_decode(self->map, item->bytes)) {
+            orr_follow_snapshot(node, before);
+        } else {
             orr_node_trace(node, ORR_TRACE_NOTE, NULL, "cannot read a snapshot of the map",
                            out);
             orr_cluster_map_free(self->map);
