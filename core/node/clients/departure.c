@@ -86,13 +86,15 @@ orr_departure_of_replica(OrrNode *node)
     return result;
 }
 
+/* A node whose new log lacks its snapshot would lose its data in a crash. */
 static bool
 stays_for(OrrNode *node, const OrrMember *peer)
 {
     OrrDeparture *self = &node->leaving.departure;
 
     if (peer->shard != orr_node_self(node)->shard || node->role.forgotten ||
-        orr_node_is_storing_copy(node) || orr_map_is_undecided(node, ORR_MAP_REPLICATE) ||
+        (node->data.log_file.restarting && !orr_node_may_lose_data(node)) ||
+        orr_map_is_undecided(node, ORR_MAP_REPLICATE) ||
         node->now.mono_ns < node->leaving.quiesced_until) {
         return false;
     }

@@ -160,7 +160,10 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     OrrClient *client = orr_command_client(context);
     bool may_write =
         member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
-    bool is_orphan = orr_members_primary_of(node->context.members, member->shard) == NULL;
+    const OrrMember *primary = orr_members_primary_of(node->context.members, member->shard);
+    /* An elected primary may still be storing its full copy. */
+    bool may_be_needed =
+        primary == NULL || (member->shard->start_offset > 0 && orr_member_answers(primary));
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
     OrrQuiescence answer = has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY;
 
@@ -172,7 +175,7 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     if (answer == ORR_QUIESCE_LAST_COPY && orr_copies_is_last_member(member)) {
         answer = ORR_QUIESCE_UNDER_WAY;
     }
-    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || is_orphan) ||
+    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || may_be_needed) ||
         ((member->shard->slot_count == 0 || orr_node_may_lose_data(node)) &&
          orr_copies_is_last_member(member)) ||
         !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||

@@ -183,7 +183,26 @@ test_replicate_is_answered_after_its_sync(void)
     box_free(box);
 }
 
+static void
+test_forget_waits_for_the_stored_copy(void)
+{
+    Box *box = boot_with_fresh_copy();
+    g_autofree char *forget =
+        g_strdup_printf("CLUSTER FORGET %.40s", box_command(box, PRIMARY, "CLUSTER MYID") + 5);
+
+    fail_over(box, "CLUSTER FAILOVER FORCE");
+    for (int i = 0; i < 5000 && box_ask(box, REPLICA, forget)[0] != '+'; i++) {
+        box_run(box, MS);
+    }
+    T_STR_EQ(box->reply->str, "+OK\r\n");
+    restart_alone(box);
+
+    T_EQ(box_view(box, REPLICA).key_count, 2);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_forget_waits_for_the_stored_copy),
     TEST(test_a_node_stores_its_copy_before_it_stops),
     TEST(test_a_new_primary_stores_its_copy_before_it_writes),
     TEST(test_a_planned_failover_waits_for_the_stored_copy),
