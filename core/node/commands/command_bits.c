@@ -394,6 +394,9 @@ run_bitop(OrrCommandContext *context)
         return;
     }
     size = bitop_size(context);
+    if (!orr_sizes_fit(context, record.key, 0, size)) {
+        return;
+    }
     record.value.size = size;
     if (size > 0 && record.number == 0) {
         orr_scratch_add_zeros(context, size);

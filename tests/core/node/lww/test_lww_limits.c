@@ -304,6 +304,36 @@ test_refused_commands_change_nothing(void)
     box_free(box);
 }
 
+/* Under async, a record with such a key would stop the replicas and the next start. */
+static void
+test_no_command_creates_a_key_that_is_too_long(void)
+{
+    static const char *const REFUSED[] = {
+        "BITOP NOT @ {t}s", "BITOP OR @ {t}large", "SET @ v",         "SETNX @ v",
+        "SETEX @ 9 v",      "GETSET @ v",          "MSET {t}n v @ v", "MSETEX 1 @ v",
+        "APPEND @ v",       "SETRANGE @ 1 v",      "SETBIT @ 1 1",    "BITFIELD @ SET u8 0 1",
+        "INCR @",           "INCRBYFLOAT @ 1",     "COPY {t}s @",     "RENAME {t}s @",
+        "HSET @ f v",       "HSETNX @ f v",        "HINCRBY @ f 1",   "HSETEX @ FIELDS 1 f v",
+        "AUDIT REWRITE @"};
+    g_autofree char *rest = g_strnfill(ORR_KEY_SIZE_MAX - 2, 'k');
+    g_autofree char *key = g_strconcat("{t}", rest, NULL);
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.replication = ORR_REPLICATION_ASYNC;
+    box = boot(1, settings);
+    T_STR_EQ(say(box, 0, "SET {t}s v;SETRANGE {t}large 600000 v"), "OK 600001");
+
+    for (size_t i = 0; i < G_N_ELEMENTS(REFUSED); i++) {
+        T_HAS(say_with(box, REFUSED[i], orr_bytes_of_string(key)), "name is too long");
+    }
+
+    T_EQ(orr_keyspace_coming(orr_node_keyspace(box->nodes[0].node)), 0);
+    T_STR_EQ(say(box, 0, "SET after v"), "OK");
+    T_EVERYWHERE(box, "DBSIZE", "3");
+    box_free(box);
+}
+
 /* The tool would see the expired counter, and the merge would not. */
 static void
 test_an_import_source_cannot_write(void)
@@ -413,6 +443,7 @@ static const Test tests[] = {
     TEST(test_a_transaction_from_async_is_checked_again),
     TEST(test_an_expiry_of_another_type_is_a_conflict),
     TEST(test_refused_commands_change_nothing),
+    TEST(test_no_command_creates_a_key_that_is_too_long),
     TEST(test_an_import_source_cannot_write),
     TEST(test_strings_are_held_once),
     TEST(test_no_token_for_unstored_writes),
