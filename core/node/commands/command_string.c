@@ -302,7 +302,8 @@ run_append(OrrCommandContext *context)
         !orr_sizes_fit(context, key, 0, old.value.size + context->args[2].size)) {
         return;
     }
-    if (context->args[2].size > 0 || old.value.size == 0) {
+    /* Under lww, a record of the expiry alone would apply to the value of a concurrent SET. */
+    if (context->args[2].size > 0 || old.value.size == 0 || context->merges) {
         size = orr_emit_part(context, key, &old, status == ORR_OK, size, context->args[2]);
     } else {
         orr_emit_expire(context, old.slot, key, old.expire_ms); /* a write, to who watches */

@@ -120,7 +120,33 @@ test_an_expired_hash_takes_no_new_field(void)
     }
 }
 
+/* The value of one write must not get the expiry of the other. */
+static void
+test_an_empty_append_writes_value_and_expiry(void)
+{
+    Box *box = merge(&(Case){"SET k old", "SET k new EX 1000", "APPEND k \"\""}, false);
+
+    T_EVERYWHERE(box, "GET k;TTL k", "old -1");
+    T_HAS(say(box, 0, "LWW CONFLICTS"), "lost_value new");
+    box_free(box);
+}
+
+/* A command that finds nothing to change undoes no concurrent write. */
+static void
+test_commands_without_an_effect_write_nothing(void)
+{
+    static const Case CASE = {
+        "SET k b", "SETBIT k 7 1;EXPIREAT k 4000000000;SET {t}new v",
+        "SETBIT k 7 0;BITFIELD k SET u1 7 0;PERSIST k;GETDEL {t}new;BITOP NOT {t}new {t}none"};
+    Box *box = merge(&CASE, false);
+
+    T_EVERYWHERE(box, "GET k;EXPIRETIME k;GET {t}new;LWW CONFLICTS", "c 4000000000 v");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_empty_append_writes_value_and_expiry),
+    TEST(test_commands_without_an_effect_write_nothing),
     TEST(test_expired_fields_stay_away),
     TEST(test_an_expired_hash_takes_no_new_field),
     TEST(test_the_later_hash_stays_with_its_expiry),
