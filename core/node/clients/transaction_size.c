@@ -137,7 +137,13 @@ add_words(Sizing *sizing, const OrrQueued *queued)
         key = ORR_BYTES_EMPTY; /* they are counted with the other words */
     }
     for (size_t i = key.size > 0 ? 2 : 1; i < queued->arg_count; i++) {
-        content += in_record(sizing, queued->args[i].size);
+        size_t size = queued->args[i].size;
+        /* Only values go ahead in pieces. They are the last words of their pairs. */
+        size_t pair = fields ? step : (size_t)command->key_step;
+        bool is_name = (fields || key.size == 0) && size <= ORR_KEY_SIZE_MAX &&
+                       command->keys == NULL && (pair == 1 || (queued->arg_count - i) % 2 == 0);
+
+        content += is_name ? size : in_record(sizing, size);
     }
     sizing->size += count * (RECORD_SIZE + key.size) + content;
     if (strstr(command->name, "incr") != NULL || strstr(command->name, "decr") != NULL) {
@@ -176,11 +182,12 @@ hold_words(Sizing *sizing, const OrrQueued *queued)
     }
 }
 
-/* Where the last part ends that BITFIELD writes; bytes. */
+/* Returns the end of the bytes that BITFIELD writes, and sets `span` to their number. */
 static size_t
-end_of_fields(const OrrQueued *queued, size_t old)
+end_of_fields(const OrrQueued *queued, size_t *span)
 {
-    size_t end = old;
+    size_t first = SIZE_MAX;
+    size_t end = 0;
 
     for (size_t i = 2; i + 2 < queued->arg_count;) {
         OrrBytes type = queued->args[i + 1];
@@ -193,20 +200,25 @@ end_of_fields(const OrrQueued *queued, size_t old)
             i += 2;
             continue;
         }
-        if (!orr_word_is(queued->args[i], "get") && type.size > 1 &&
+        if (type.size > 1 &&
             orr_parse_integer(orr_bytes(type.data + 1, type.size - 1), &width) &&
             orr_parse_integer(orr_bytes(place.data + times, place.size - times), &offset) &&
             width > 0 && width <= 64 && offset >= 0 && offset <= UINT32_MAX) {
-            end = MAX(end, (size_t)((times ? offset * width : offset) + width + 7) / 8);
+            offset *= times ? width : 1;
+            first = MIN(first, (size_t)offset / 8);
+            if (!orr_word_is(queued->args[i], "get")) {
+                end = MAX(end, (size_t)(offset + width + 7) / 8);
+            }
         }
         i += orr_word_is(queued->args[i], "get") ? 3 : 4;
     }
+    *span = end - MIN(first, end);
     return end;
 }
 
 /* Bytes up to the end of the part that a command changes. */
 static size_t
-end_of_part(const OrrQueued *queued, size_t old)
+end_of_part(const OrrQueued *queued, size_t old, size_t *span)
 {
     const char *name = queued->command->name;
     size_t last = queued->args[queued->arg_count - 1].size;
@@ -216,7 +228,7 @@ end_of_part(const OrrQueued *queued, size_t old)
         return old + last;
     }
     if (strcmp(name, "bitfield") == 0) {
-        return end_of_fields(queued, old);
+        return end_of_fields(queued, span);
     }
     if (!orr_parse_integer(queued->args[2], &offset) || offset < 0) {
         return old; /* an error */
@@ -230,8 +242,9 @@ add_part(Sizing *sizing, const OrrQueued *queued)
     OrrBytes key = queued->args[1];
     Held held = look_up(sizing, key);
     size_t piece_size = orr_keyspace_piece_size(sizing->context->keyspace);
-    size_t end = end_of_part(queued, held.content);
-    size_t part = 0;
+    size_t span = 0;
+    size_t end = end_of_part(queued, held.content, &span);
+    size_t part = in_record(sizing, span);
 
     for (size_t i = 2; i < queued->arg_count; i++) {
         part += in_record(sizing, queued->args[i].size);

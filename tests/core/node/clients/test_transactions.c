@@ -632,7 +632,34 @@ test_noloop_hides_no_eviction(void)
     }
 }
 
+/* A name never goes ahead in pieces, and BITFIELD writes all bytes between its fields. */
+static void
+test_names_and_spans_count_for_the_size(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_ready(1, 1, &settings);
+    g_autofree char *name = g_strnfill(60000, 'x');
+    g_autofree char *mset = g_strdup_printf("mset {t}%s v", name);
+    g_autofree char *hset = g_strdup_printf("hset {t}h %s v", name);
+    const char *spans = "bitfield {t}a incrby u8 0 1 incrby u8 #60000 1";
+
+    (void)say(box, 0, FIRST, "setrange {t}a 2000000 x");
+    T_TRUE(g_str_has_prefix(run_many(box, "set {t}n 1", spans, 60), "-EXECABORT"));
+    T_TRUE(g_str_has_prefix(run_many(box, "set {t}n 1", spans, 40), "*41"));
+    box_free(box);
+
+    settings.piece_size = 4096;
+    box = box_ready(1, 1, &settings);
+    for (int is_hash = 0; is_hash < 2; is_hash++) {
+        (void)run_many(box, "set {t}n 1", is_hash ? hset : mset, 60);
+        box_run(box, 5 * ORR_NS_PER_S); /* EXEC takes many steps. */
+        T_TRUE(g_str_has_prefix(box->reply->str, "-EXECABORT"));
+    }
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_names_and_spans_count_for_the_size),
     TEST(test_noloop_hides_no_eviction),
     TEST(test_a_full_copy_touches_watched_keys),
     TEST(test_client_caching_holds_for_a_read_that_waits),
