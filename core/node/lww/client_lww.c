@@ -260,7 +260,7 @@ delete_unseen(OrrNode *node, OrrCommandContext *context)
         OrrRecord record = {.kind = ORR_RECORD_DELETE, .key = context->args[i]};
 
         record.slot = orr_key_slot(context, record.key);
-        if (record.key.size <= ORR_KEY_SIZE_MAX &&
+        if (orr_node_lww_fits(&record) &&
             (orr_node_owns(node, record.slot) || orr_lww_has_evicted(node->lww.machine))) {
             write_record(node, context, &record);
             context->writes++;
@@ -280,7 +280,7 @@ delete_unseen_fields(OrrNode *node, OrrCommandContext *context)
 
         record.slot = orr_field_slot(context, record.key, record.field);
         if (record.key.size + record.field.size <= ORR_KEY_SIZE_MAX &&
-            orr_node_owns(node, record.slot)) {
+            orr_node_lww_fits(&record) && orr_node_owns(node, record.slot)) {
             orr_node_lww_apply(node, &record);
             context->writes++;
         }

@@ -286,6 +286,10 @@ test_refused_commands_change_nothing(void)
         T_HAS(say_with(box, REFUSED[i], value), "may have 2 MiB together");
         T_STR_EQ(say(box, 0, "HGETALL {t}longer;EXISTS {t}s {t}h"), "a old 2");
     }
+    text[0] = '{';
+    text[2] = '}';
+    T_STR_EQ(say(box, 0, "SET x v"), "OK");
+    T_STR_EQ(say_with(box, "DEL x @", orr_bytes(text, ORR_LWW_KEY_SIZE_MAX + 1)), "1");
     for (int is_hash = 0; is_hash < 2; is_hash++) {
         g_autoptr(GByteArray) dump = g_byte_array_new();
 
