@@ -332,7 +332,7 @@ typedef struct OrrPulseLog {
     /* PING: the primary requests a lease of `lease_ms` for this reign. PONG: it is granted. */
     uint64_t reign;
     /* The index of a configuration of voters. PING: the primary has no lease of an earlier one.
-     * PONG: the last one in the sender's log. */
+     * PONG: the last one in the sender's log, or the one before if it has the same votes. */
     uint64_t voters;
     uint64_t disk; /* PONG: the disk with which the sender votes */
     /* PING: have all grants ended for the shards that were fenced up to this index? PONG: they

@@ -43,7 +43,8 @@
  * may lose its end in a crash, or be lost as a whole. orr_lww_incarnation() says when to sync
  * it.
  *
- * Memory: all data, deletes included, plus backlog_size. Threads: one at a time.
+ * Memory: all data, deletes included, plus backlog_size, or 16 times that in a repair. Threads:
+ * one at a time.
  */
 #ifndef ORRERY_LWW_H
 #define ORRERY_LWW_H
