@@ -22,22 +22,15 @@ drop_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
     }
 }
 
-void
-orr_node_note_drop(OrrNode *node)
-{
-    if (node->era.kind->streams && !orr_node_may_lose_data(node)) {
-        node->strays.dropped_until = orr_replication_offset(node->replication);
-    }
-}
-
 static void
 drop_taken_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
 {
     OrrVersion before = node->data.version;
 
     drop_keys(node, range, out);
-    if (node->data.version != before) {
-        orr_node_note_drop(node);
+    if (node->data.version != before && node->era.kind->streams &&
+        !orr_node_may_lose_data(node)) {
+        node->strays.dropped_until = orr_replication_offset(node->replication);
     }
 }
 
@@ -109,8 +102,9 @@ is_stray(const OrrNode *node, uint16_t slot)
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
 
     return orr_node_is_foreign(node, slot) ||
-           ((orr_id_is_none(&view.shard) || orr_node_may_lose_data(node)) &&
-            orr_slot_set_has(&node->strays.missed, slot) && !is_moving(node, slot));
+           (orr_slot_set_has(&node->strays.missed, slot) &&
+            (orr_node_may_lose_data(node) ||
+             (orr_id_is_none(&view.shard) && !is_moving(node, slot))));
 }
 
 /* A primary that has restarted before its first write no longer knows whom it has followed. */

@@ -59,9 +59,6 @@ bool orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t v
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
-/* The last write has deleted keys of lost slots. No slot comes back before that delete is safe.
- */
-void orr_node_note_drop(OrrNode *node);
 /* If this primary has replaced one that it never followed, it lists its keys and deletes of
  * these slots in the ledger. That primary has given the slots away without them. */
 void orr_node_list_other_history(OrrNode *node, const OrrSlotRange *range, OrrEffects *out);

@@ -11,6 +11,7 @@
 
 #define TIMEOUT_MAX_MS INT64_C(86400000)
 #define ERROR_OLD_KEYS "TRYAGAIN This node has yet to delete old keys of the slot"
+#define ERROR_FAILED_TARGET "TRYAGAIN Target node has failed, and may have old keys of the slot"
 #define ERROR_STRANDED                                                                         \
     "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
     "The new owner fetches them in a moment. If it does not, delete after ASKING those that "  \
@@ -190,11 +191,11 @@ has_keys_given_up(const OrrNode *node, uint16_t slot)
 
 /* A replica that heard of the import first would take its old keys for imported ones. */
 static bool
-awaits_drops(OrrCommandContext *context)
+awaits_drops(OrrCommandContext *context, uint16_t slot)
 {
     OrrNode *node = orr_command_node(context);
 
-    if (orr_missed_has_safe_drops(node)) {
+    if (orr_missed_has_safe_drops(node) && !orr_missed_has_exported_copy(node, slot)) {
         return false;
     }
     if (!orr_quiesce_park(node, orr_command_client(context))) {
@@ -209,16 +210,26 @@ bool
 orr_cluster_awaits_old_keys(OrrCommandContext *context, OrrSlotRange range)
 {
     OrrNode *node = orr_command_node(context);
-    bool is_foreign = false;
 
     for (uint16_t slot = range.first; slot <= range.last; slot++) {
         if (has_old_keys(node, slot)) {
             orr_reply_error(context->reply, ERROR_OLD_KEYS);
             return true;
         }
-        is_foreign |= orr_node_is_foreign(node, slot);
+        if ((orr_node_is_foreign(node, slot) || orr_ranges_of_slot(node, slot) != NULL) &&
+            awaits_drops(context, slot)) {
+            return true;
+        }
     }
-    return is_foreign && awaits_drops(context);
+    return false;
+}
+
+/* A failed node may have missed the end of an earlier move, and would serve that copy. */
+static bool
+is_failed_target(const OrrNode *node, uint16_t slot, const OrrMember *target)
+{
+    return target->state == ORR_MEMBER_FAILED && orr_open_find(node->moves, slot) == NULL &&
+           !orr_node_may_lose_data(node) && !orr_imitates(&node->config.settings);
 }
 
 static bool
@@ -258,6 +269,8 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, "ERR Target node is myself");
     } else if (member->shard == own || !orr_member_is_primary(member)) {
         orr_reply_error(context->reply, "ERR Target node is not a master of another shard");
+    } else if (owned && is_failed_target(node, slot, member)) {
+        orr_reply_error(context->reply, ERROR_FAILED_TARGET);
     } else if (has_old_keys(node, slot)) {
         orr_reply_error(context->reply, ERROR_OLD_KEYS);
     } else if (orr_node_has_left_over(node, slot) && !takes_strays(context)) {
@@ -271,7 +284,7 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, text);
     } else if (!(owned ? orr_client_waits_for_rivals(node, context, slot) ||
                              awaits_rollback(context, slot, &member->shard->id)
-                       : awaits_drops(context) || awaits_late_clients(context, slot))) {
+                       : awaits_drops(context, slot) || awaits_late_clients(context, slot))) {
         orr_cluster_trace_admin(context);
         orr_slot_set_put(&node->moves->asked_unopened, slot, false);
         propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);
@@ -358,11 +371,8 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
                                         "still hold keys for this hash slot.");
         return;
     }
-    /* The receiver may have missed the end of an earlier move, and would serve that copy. */
-    if (to->state == ORR_MEMBER_FAILED && orr_open_find(node->moves, slot) == NULL &&
-        !orr_node_may_lose_data(node) && !orr_imitates(&node->config.settings)) {
-        orr_reply_error(context->reply,
-                        "TRYAGAIN Target node has failed, and may have old keys of the slot");
+    if (is_failed_target(node, slot, to)) {
+        orr_reply_error(context->reply, ERROR_FAILED_TARGET);
         return;
     }
     if (orr_cluster_may_lack_keys(context) || awaits_replicas(context, slot, &to->shard->id)) {

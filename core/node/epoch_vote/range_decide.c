@@ -1,6 +1,7 @@
 /* range_decide.c - the source of a move from its decision on: it tells the target the outcome,
  * and deletes its keys last. A new primary of the source finds the outcome here. */
 #include "node/epoch_vote/outcome.h"
+#include "slotmap/history.h"
 
 static void
 tell_outcome(OrrNode *node, const OrrId *shard, const OrrId *name, const GArray *slots)
@@ -66,6 +67,24 @@ conclude(OrrNode *node, OrrRangeMove *move, bool kept)
     orr_range_clean(node, move, false);
 }
 
+/* True if the target owns a slot of the move, or was the last owner of a free one. It may be
+ * dead, and the source then has the only keys for an operator who adds the slot again. */
+static bool
+is_at_target(const OrrNode *node, const OrrRangeMove *move)
+{
+    g_autoptr(GArray) owners = orr_range_owners(node, move->slots);
+
+    for (guint i = 0; i < owners->len; i++) {
+        uint16_t slot = g_array_index(owners, OrrSlotsRecord, i).range.first;
+        OrrSlotsRecord last = orr_slotmap_last_claim(node->context.slotmap, slot, slot);
+
+        if (orr_id_equal(&last.shard, &move->shard)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_range_decide_settle(OrrNode *node, OrrRangeMove *move)
 {
@@ -86,8 +105,7 @@ orr_range_decide_settle(OrrNode *node, OrrRangeMove *move)
     if (kept && (!orr_node_leads(node) || !keep_slots(node, move))) {
         return;
     }
-    over = move->out.released || move->out.adopted ||
-           orr_range_count_owned(node, move, &move->shard, 0) == 0;
+    over = move->out.released || move->out.adopted || !is_at_target(node, move);
     if (!move->out.released && !move->out.adopted && orr_range_is_time(node, move)) {
         tell_outcome(node, &move->shard, &move->view.name, move->slots);
     }
@@ -173,7 +191,7 @@ void
 orr_range_on_owners(OrrNode *node, OrrRangeMessage *message)
 {
     OrrRangeMove *move = message->move;
-    g_autoptr(GArray) owners = orr_range_take_owners(&message->body);
+    g_autoptr(GArray) owners = orr_range_take_owners(node, &message->body);
 
     if (move == NULL || owners == NULL || !move->inherited) {
         return;

@@ -52,7 +52,7 @@ orr_range_on_outcome(OrrNode *node, OrrRangeMessage *message)
 {
     const OrrId *source = &message->peer->shard->id;
     OrrRangeMove *move = message->move;
-    g_autoptr(GArray) owners = orr_range_take_owners(&message->body);
+    g_autoptr(GArray) owners = orr_range_take_owners(node, &message->body);
     OrrSlotsRecord *claims = owners != NULL ? (void *)owners->data : NULL;
     size_t given = 0;
 

@@ -152,11 +152,15 @@ typedef struct OrrMoveSearch {
     uint64_t void_groups; /* Any key of these groups may have been deleted. */
 } OrrMoveSearch;
 
-/* The table has this copy of the fields of OrrStrays that guard the return of a taken slot. */
+/* These fields of the table guard the return of a slot. The first three are from OrrStrays. */
 typedef struct OrrMoveGuards {
     uint64_t assigned_groups;
     uint64_t assigned_count; /* The groups were computed from this many slots. */
     uint64_t dropped_until;
+    /* An absent replica has keys of exported slots in these groups until it reaches this
+     * offset. */
+    uint64_t exported_groups;
+    uint64_t exported_until;
 } OrrMoveGuards;
 
 /* What a replica of this shard has acknowledged, in one life of it. */
@@ -572,6 +576,10 @@ bool orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range,
                                char id[ORR_ID_HEX_SIZE + 1]);
 /* True if the disk and the electable replicas have the deletes of the keys of taken slots. */
 bool orr_missed_has_safe_drops(const OrrNode *node);
+/* The last write has deleted the keys of these slots, at the end of a move of ranges. */
+void orr_missed_note_export(OrrNode *node, const GArray *slots);
+/* True if an electable replica may lack such a delete of this slot. */
+bool orr_missed_has_exported_copy(const OrrNode *node, uint16_t slot);
 /* True if that shard may have keys of the slot from a move that this node does not know. */
 bool orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot);
 /* True if neither the slot nor its keys may go to `target` yet. */

@@ -194,17 +194,23 @@ holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
            (open->state == ORR_OPEN_TAKING && orr_id_equal(&open->peer, owner));
 }
 
+static bool
+is_safe(const OrrNode *node, uint64_t offset)
+{
+    /* The offset may be of a history that this node has left since. */
+    uint64_t until = MIN(offset, orr_copies_position(node));
+
+    return until == 0 || !node->era.kind->streams ||
+           orr_node_is_safe(node, until,
+                            (OrrHolders){.disk = true, .all = ORR_MATES_ELECTABLE});
+}
+
 /* A slot may come back as soon as this shard has answered. Neither a power cut nor a failover
  * may then bring back the keys that it had before the slot was taken. */
 bool
 orr_missed_has_safe_drops(const OrrNode *node)
 {
-    /* The offset may be of a history that this node has left since. */
-    uint64_t until = MIN(node->strays.dropped_until, orr_copies_position(node));
-
-    return until == 0 || !node->era.kind->streams ||
-           orr_node_is_safe(node, until,
-                            (OrrHolders){.disk = true, .all = ORR_MATES_ELECTABLE});
+    return is_safe(node, node->strays.dropped_until);
 }
 
 void
@@ -344,6 +350,29 @@ groups_of(const OrrSlotSet *slots)
 }
 
 void
+orr_missed_note_export(OrrNode *node, const GArray *slots)
+{
+    OrrSlotSet set = {0};
+
+    if (!node->era.kind->streams ||
+        orr_mates_have(node, ORR_MATES_ELECTABLE, orr_copies_position(node))) {
+        return;
+    }
+    for (guint i = 0; i < slots->len; i++) {
+        orr_slot_set_add_range(&set, g_array_index(slots, OrrSlotRange, i));
+    }
+    node->moves->guards.exported_groups |= groups_of(&set);
+    node->moves->guards.exported_until = orr_copies_position(node);
+    orr_open_changed(node, node->out);
+}
+
+bool
+orr_missed_has_exported_copy(const OrrNode *node, uint16_t slot)
+{
+    return (node->moves->guards.exported_groups & group_of(slot)) != 0;
+}
+
+void
 orr_missed_restore_guards(OrrNode *node)
 {
     const OrrMoveGuards *stored = &node->moves->guards;
@@ -372,6 +401,11 @@ update_guards(OrrNode *node, OrrEffects *out)
     }
     if (strays->dropped_until != 0 && orr_node_leads(node) && orr_missed_has_safe_drops(node)) {
         strays->dropped_until = 0;
+    }
+    if (stored->exported_groups != 0 && orr_node_leads(node) &&
+        is_safe(node, stored->exported_until)) {
+        stored->exported_groups = 0;
+        orr_open_changed(node, out);
     }
     if (strays->assigned.count == 0 || strays->assigned.count != stored->assigned_count) {
         stored->assigned_count = strays->assigned.count;

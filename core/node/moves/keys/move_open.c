@@ -16,9 +16,11 @@
 #define CALLED_OFF 9u /* for a state; the version says whether the keys are left over */
 #define ABANDONED 11u /* for a state; the version says whether the move is outdated */
 #define SEARCH 12u    /* for a state; the version is OrrMoveSearch.groups */
-/* The versions of these two states are the fields of OrrMoveGuards. */
+/* The versions of these states are the fields of OrrMoveGuards. */
 #define ASSIGNED 14u
 #define DROPPED 15u
+#define EXPORTED 16u
+#define EXPORTED_UNTIL 17u
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -151,6 +153,11 @@ orr_open_encode(const OrrNode *node)
     if (moves->guards.dropped_until != 0) {
         orr_open_add_entry(bytes, 0, DROPPED, &ORR_ID_NONE, moves->guards.dropped_until);
     }
+    if (moves->guards.exported_groups != 0) {
+        orr_open_add_entry(bytes, 0, EXPORTED, &ORR_ID_NONE, moves->guards.exported_groups);
+        orr_open_add_entry(bytes, 0, EXPORTED_UNTIL, &ORR_ID_NONE,
+                           moves->guards.exported_until);
+    }
     orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
@@ -232,6 +239,10 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             moves->guards.assigned_groups = version;
         } else if (state == DROPPED) {
             moves->guards.dropped_until = version;
+        } else if (state == EXPORTED) {
+            moves->guards.exported_groups = version;
+        } else if (state == EXPORTED_UNTIL) {
+            moves->guards.exported_until = version;
         }
     }
     orr_missed_restore_guards(node);

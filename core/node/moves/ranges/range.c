@@ -253,7 +253,6 @@ void
 orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
 {
     uint64_t offset = orr_replication_offset(node->replication);
-    char absent[ORR_ID_HEX_SIZE + 1];
 
     orr_range_end_pause(node, move);
     move->was_handing_over = move->view.state == ORR_RANGE_HANDING_OVER;
@@ -261,15 +260,11 @@ orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
     if (move->listed) {
         orr_range_delete(node, move, all);
     }
-    /* The move does not wait for an absent replica, which keeps its copies for now. */
-    if (orr_replication_offset(node->replication) != offset &&
-        orr_mates_find_absent(node, absent)) {
-        orr_node_note_drop(node);
-    }
     if (orr_replication_offset(node->replication) == offset && move->round.doomed->len == 0) {
         orr_range_unlist(node, move);
     } else {
         orr_range_barrier_set(node, move, true);
+        orr_missed_note_export(node, move->slots);
     }
 }
 
@@ -584,8 +579,21 @@ orr_range_put_owners(GByteArray *body, const OrrNode *node, const GArray *slots)
     }
 }
 
+/* Only gossip tells who had free slots last, and so who keeps their keys. */
+static bool
+is_unknown_release(const OrrNode *node, const OrrSlotsRecord *claim)
+{
+    for (uint16_t slot = claim->range.first;
+         orr_id_is_none(&claim->shard) && slot <= claim->range.last; slot++) {
+        if (orr_slotmap_get(node->context.slotmap, slot).version < claim->version) {
+            return true;
+        }
+    }
+    return false;
+}
+
 GArray *
-orr_range_take_owners(OrrReader *body)
+orr_range_take_owners(const OrrNode *node, OrrReader *body)
 {
     g_autoptr(GArray) owners = g_array_new(false, false, sizeof(OrrSlotsRecord));
     uint32_t next = 0;
@@ -597,6 +605,7 @@ orr_range_take_owners(OrrReader *body)
         owner.version = orr_take_u64(body);
         owner.range = take_range(body, &next);
         body->failed |= owner.version == 0; /* the sender has yet to learn the slot map */
+        body->failed = body->failed || is_unknown_release(node, &owner); /* It will repeat. */
         g_array_append_val(owners, owner);
     } while (body->rest.size > 0 && !body->failed);
     return body->failed ? NULL : g_steal_pointer(&owners);

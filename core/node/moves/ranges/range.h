@@ -248,7 +248,7 @@ void orr_range_put_slots(GByteArray *body, const GArray *slots);
 void orr_range_put_owners(GByteArray *body, const OrrNode *node, const GArray *slots);
 /* Each reads all that is left. NULL: malformed; otherwise the caller frees. */
 GArray *orr_range_take_slots(OrrReader *body);
-GArray *orr_range_take_owners(OrrReader *body);
+GArray *orr_range_take_owners(const OrrNode *node, OrrReader *body);
 /* Sends to the primary of that shard, if it is known and can read the message. */
 void orr_range_send(OrrNode *node, const OrrId *shard, OrrMessageType type, OrrMove head,
                     const GByteArray *body, OrrEffects *out);
