@@ -1,4 +1,5 @@
 /* Heartbeats tell which operations a member has; the vectors of member.h follow from them. */
+#include "lww/evict.h"
 #include "lww/member.h"
 #include "lww/writers.h"
 

@@ -1,4 +1,5 @@
 /* Dropping the deletes and expired values that every member has. */
+#include "lww/evict.h"
 #include "lww/member.h"
 
 #include <orrery/slots.h>

@@ -1,5 +1,6 @@
 /* A comparison that this member asks for; answers.c has the messages. It only fetches: the peer
  * gets what it lacks by a comparison of its own. */
+#include "lww/evict.h"
 #include "lww/member.h"
 
 #include <orrery/slots.h>

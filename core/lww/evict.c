@@ -1,7 +1,8 @@
 /* Eviction: a member forgets its own copy of a key (docs/lww.md, "Eviction"). */
-#include "lww/member.h"
+#include "lww/evict.h"
 
 #define HURRY_BEATS 6 /* enough for a write to reach the floor */
+#define PART_FLAG (INT64_C(1) << 46)
 
 /* Evicting */
 
@@ -96,26 +97,13 @@ void
 orr_lww_note_refill(OrrLww *self, Peer *peer)
 {
     peer->refilled = self->compare.refills;
+    peer->compared_at = self->compare.began_at;
     for (guint i = 0; i < self->peers->len; i++) {
         if (!lww_peer_at(self, i)->refilled) {
             return;
         }
     }
     self->cache.evicted = false;
-}
-
-OrrStatus
-orr_lww_refill_status(OrrLww *lww, const OrrId *from)
-{
-    const Peer *peer = orr_lww_find_peer(lww, from);
-
-    if (!lww->cache.evicted || (peer != NULL && peer->refilled)) {
-        return ORR_OK;
-    }
-    return peer != NULL && !lww->full && lww_is_in_reach(lww, peer) &&
-                   (peer->asked || lww->compare.stage != COMPARE_NONE)
-               ? ORR_AGAIN
-               : ORR_REFUSED;
 }
 
 /* A member without a limit may stand beside caches. A rebuild from a cache takes the evicted
@@ -220,12 +208,6 @@ orr_lww_hurry(OrrLww *lww, OrrNow now)
 /* Data from other members */
 
 void
-orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part)
-{
-    lww->cache.on_part = on_part;
-}
-
-void
 orr_lww_inherit_evictions(OrrLww *self, const Peer *source)
 {
     if (source->has_evicted && !self->cache.evicted) {
@@ -233,4 +215,94 @@ orr_lww_inherit_evictions(OrrLww *self, const Peer *source)
         self->cache.evicted = true;
         orr_lww_store_marks(self);
     }
+}
+
+/* Parts of hashes. Nothing in the store expires, so the expiry of a stored hash serves as the
+ * flag. It reaches the disk in one record with the first field. Earlier releases ignore it. */
+
+static bool
+find_part(OrrLww *self, const OrrLwwName *name, OrrValue *hash)
+{
+    return self->cache.had_parts && orr_lww_find_fields(self, name, hash) &&
+           hash->expire_ms == PART_FLAG;
+}
+
+int64_t
+orr_lww_part_flag(OrrLww *self, const OrrLwwName *field)
+{
+    OrrValue hash;
+
+    self->cache.had_parts |= self->cache.begins_part;
+    return self->cache.begins_part || find_part(self, field, &hash) ? PART_FLAG
+                                                                    : ORR_EXPIRE_NEVER;
+}
+
+static bool
+report_part(const OrrValue *stored, void *context)
+{
+    const OrrLww *self = context;
+
+    if (stored->type == ORR_KEY_HASH && stored->expire_ms == PART_FLAG) {
+        OrrBytes key =
+            orr_bytes(stored->key.data + PREFIX_SIZE, stored->key.size - PREFIX_SIZE);
+        OrrLwwName name = orr_lww_name(self, key, NULL);
+
+        (void)self->cache.on_part(self->config.sink.context, NULL, &name);
+    }
+    return true;
+}
+
+void
+orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part)
+{
+    uint64_t cursor = 0;
+
+    lww->cache.on_part = on_part;
+    if (!lww->cache.had_parts) {
+        return;
+    }
+    do {
+        cursor = orr_keyspace_scan(lww->store, cursor, ORR_LWW_BATCH_SIZE, ORR_ANY_TIME,
+                                   report_part, lww);
+    } while (cursor != 0);
+}
+
+void
+orr_lww_end_part(OrrLww *lww, OrrBytes key)
+{
+    OrrLwwName name = orr_lww_name(lww, key, NULL);
+    OrrValue hash;
+
+    if (find_part(lww, &name, &hash)) {
+        OrrRecord record = {.kind = ORR_RECORD_EXPIRE,
+                            .slot = name.slot,
+                            .version = ++lww->version,
+                            .key = orr_lww_bytes(lww->key)}; /* The search has filled it. */
+
+        (void)orr_keyspace_apply(lww->store, &record);
+        lww->config.sink.store(lww->config.sink.context, &record);
+    }
+}
+
+/* Even a full member takes all fields of a hash of which it has one. */
+OrrStatus
+orr_lww_fetch_rest(OrrLww *lww, const OrrId *from, OrrTime since_ns)
+{
+    const Peer *only = orr_lww_find_peer(lww, from);
+    OrrStatus status = ORR_OK;
+
+    for (guint i = 0; i < lww->peers->len && lww->cache.evicted; i++) {
+        Peer *peer = lww_peer_at(lww, i);
+
+        if ((only != NULL && peer != only) || peer->refilled || peer->compared_at > since_ns) {
+            continue;
+        }
+        if (!lww_is_in_reach(lww, peer)) {
+            return ORR_REFUSED;
+        }
+        peer->asked |= lww->compare.stage == COMPARE_NONE ||
+                       !orr_id_equal(&lww->compare.sync.peer, &peer->id);
+        status = ORR_AGAIN;
+    }
+    return status;
 }

@@ -46,12 +46,15 @@ bool orr_lww_has_evicted(const OrrLww *lww);
 void orr_lww_hurry(OrrLww *lww, OrrNow now);
 /* `on_part` gets the context of the sink when the first field of a hash, or its PERSIST,
  * arrives from another member, and the fields may have been evicted. It must not call the
- * machine. */
-typedef void (*OrrLwwPartFunc)(void *context, const OrrId *from, const OrrLwwName *name);
+ * machine. If it returns true, the store flags the hash as a part until orr_lww_end_part().
+ * orr_lww_watch_parts() calls it for each flagged hash, with `from` NULL. */
+typedef bool (*OrrLwwPartFunc)(void *context, const OrrId *from, const OrrLwwName *name);
 void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
-/* Returns ORR_OK if this member has fetched all evicted keys from that peer, ORR_AGAIN while a
- * comparison may still do so, and otherwise ORR_REFUSED. */
-OrrStatus orr_lww_refill_status(OrrLww *lww, const OrrId *from);
+void orr_lww_end_part(OrrLww *lww, OrrBytes key);
+/* Returns ORR_OK if this member has fetched all fields that a peer has of the hashes that have
+ * been here since `since_ns`. Otherwise it asks for a comparison (ORR_AGAIN), or the peer is
+ * out of reach (ORR_REFUSED). If `from` is no peer, all peers count. */
+OrrStatus orr_lww_fetch_rest(OrrLww *lww, const OrrId *from, OrrTime since_ns);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 

@@ -9,6 +9,7 @@
  * In a node, most strings share their entries with the keyspace of the readers (trailers.h).
  */
 #include "base/xxh3.h"
+#include "lww/evict.h"
 #include "lww/member.h"
 #include "lww/sums.h"
 #include "placement/bits.h"
@@ -17,9 +18,8 @@
 #include <orrery/slots.h>
 
 #define NAME_BITS (UINT64_C(0xffff) << 48) /* of a digest */
-#define PREFIX_SIZE 2u
-#define PREFETCH_KEY_SIZE 128u /* longer keys are not prefetched */
-#define SCAN_STEP 8u           /* fields at a time, in search of a live one */
+#define PREFETCH_KEY_SIZE 128u             /* longer keys are not prefetched */
+#define SCAN_STEP 8u                       /* fields at a time, in search of a live one */
 
 /* Names */
 
@@ -140,8 +140,8 @@ orr_lww_read_head(OrrLww *self, const OrrLwwName *name)
                      self->shares.head);
 }
 
-static bool
-find_fields(OrrLww *self, const OrrLwwName *name, OrrValue *hash)
+bool
+orr_lww_find_fields(OrrLww *self, const OrrLwwName *name, OrrValue *hash)
 {
     return orr_keyspace_get(self->store, name->slot, stored_key(self, name, true), ORR_ANY_TIME,
                             hash) == ORR_OK;
@@ -152,7 +152,7 @@ orr_lww_has_fields(OrrLww *self, const OrrLwwName *name)
 {
     OrrValue hash;
 
-    return find_fields(self, name, &hash);
+    return orr_lww_find_fields(self, name, &hash);
 }
 
 size_t
@@ -160,7 +160,7 @@ orr_lww_count_fields(OrrLww *self, const OrrLwwName *name)
 {
     OrrValue hash;
 
-    return find_fields(self, name, &hash) ? hash.field_count : 0;
+    return orr_lww_find_fields(self, name, &hash) ? hash.field_count : 0;
 }
 
 void
@@ -267,7 +267,7 @@ walk_fields(Walk *walk, uint64_t cursor, const bool *enough)
     uint64_t next = cursor;
     OrrValue hash;
 
-    if (find_fields(walk->self, name, &hash)) {
+    if (orr_lww_find_fields(walk->self, name, &hash)) {
         name->is_field = true;
         do {
             cursor = next;
@@ -294,7 +294,7 @@ orr_lww_walk_some_fields(OrrLww *self, const OrrLwwName *name, uint64_t cursor, 
     OrrValue hash;
 
     walk.item.name.is_field = true;
-    return find_fields(self, name, &hash)
+    return orr_lww_find_fields(self, name, &hash)
                ? orr_keyspace_scan_fields(self->store, name->slot, hash.key, cursor, budget,
                                           walk_field, &walk)
                : 0;
@@ -462,6 +462,7 @@ store(OrrLww *self, const OrrLwwName *name, const OrrVersioned *shown)
     if (self->blob->len > DIGEST_SIZE) {
         record.kind = name->is_field ? ORR_RECORD_HASH_FIELD : ORR_RECORD_STRING;
         record.value = orr_lww_bytes(self->blob);
+        record.expire_ms = name->is_field ? orr_lww_part_flag(self, name) : ORR_EXPIRE_NEVER;
     }
     if (shown == NULL || !share(self, &record, shown)) {
         (void)orr_keyspace_apply(self->store, &record);
@@ -664,6 +665,7 @@ recover_record(const OrrRecord *record, void *context)
     OrrRecord stored = *record;
 
     walk_record(record, walk);
+    walk->self->cache.had_parts |= record->kind != ORR_RECORD_STRING && record->expire_ms != 0;
     if (record->kind == ORR_RECORD_STRING) {
         stored.key = stored_key(walk->self, &walk->item.name, false);
         (void)share(walk->self, &stored, &walk->item.value);

@@ -45,6 +45,7 @@
 /* A request may name this many items of one slot, because the peer reads that whole slot. */
 #define WANTED_OF_SLOT_MAX 32768u
 #define LIVE_HINTS 64u
+#define PREFIX_SIZE 2u /* of a key in the store */
 
 typedef enum MessageKind {
     MESSAGE_BEAT = 1,
@@ -129,10 +130,11 @@ typedef struct Peer {
     bool ignored; /* some, since the last heartbeat to it */
 
     /* comparisons */
-    bool asked;       /* orr_lww_compare_now() */
-    bool refilled;    /* one has fetched all that this member had evicted */
-    OrrTime retry_at; /* after one that was given up */
-    uint64_t request; /* the number of its last request */
+    bool asked;          /* orr_lww_compare_now() */
+    bool refilled;       /* one has fetched all that this member had evicted */
+    OrrTime compared_at; /* The last one that has finished began then. */
+    OrrTime retry_at;    /* after one that was given up */
+    uint64_t request;    /* the number of its last request */
     Repair *repair;
 
     /* clocks */
@@ -255,6 +257,8 @@ struct OrrLww {
         bool evicted;
         unsigned hurry_beats;
         OrrLwwPartFunc on_part;
+        bool had_parts;   /* The store may have a hash that is flagged as a part. */
+        bool begins_part; /* The field that is being stored is only a part of its hash. */
     } cache;
     struct {
         GPtrArray *all; /* of purge.c, the oldest first */
@@ -462,6 +466,7 @@ Item orr_lww_read_head(OrrLww *self, const OrrLwwName *name);
 bool orr_lww_has_fields(OrrLww *self, const OrrLwwName *name);
 bool orr_lww_has_live_field(OrrLww *self, const OrrLwwName *name, int64_t wall_ms);
 size_t orr_lww_count_fields(OrrLww *self, const OrrLwwName *name); /* with deletes */
+bool orr_lww_find_fields(OrrLww *self, const OrrLwwName *name, OrrValue *hash);
 /* Replaces an item, whose name must not point into the store. An empty value drops it. Returns
  * the encoded value, lent until the next call. */
 OrrBytes orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value,
@@ -660,16 +665,6 @@ void orr_lww_purge_step(OrrLww *self);
 void orr_lww_purge_free(void *data);
 void orr_lww_put_purges(const OrrLww *self, GByteArray *bytes);
 void orr_lww_get_purges(OrrLww *self, OrrLwwReader *reader);
-
-/* evict.c */
-
-/* True if this member, or one in reach, is a full cache. */
-bool orr_lww_is_pressed(const OrrLww *self);
-bool orr_lww_is_backed_by(const OrrLww *self, const Peer *peer);
-/* A comparison with the peer has finished. */
-void orr_lww_note_refill(OrrLww *self, Peer *peer);
-/* This member has been rebuilt from the peer, and lacks what that one has evicted. */
-void orr_lww_inherit_evictions(OrrLww *self, const Peer *source);
 
 /* skew.c */
 

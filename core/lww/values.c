@@ -549,9 +549,11 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     if (self->cache.evicted && self->cache.on_part != NULL && source->peer != NULL &&
         ((sequel.valued && name->is_field) || persists_hash(item, &result)) &&
         !orr_lww_has_live_field(self, name, -1)) {
-        self->cache.on_part(self->config.sink.context, &source->peer->id, name);
+        self->cache.begins_part =
+            self->cache.on_part(self->config.sink.context, &source->peer->id, name);
     }
     (void)orr_lww_put(self, item, &result, ORR_LWW_MERGED);
+    self->cache.begins_part = false;
     follow_merge(self, name, &sequel);
     return ORR_OK;
 }

@@ -15,14 +15,23 @@
 #define ROOM_WAIT_NS (4 * ORR_NS_PER_S) /* a silent mate holds eviction back for 3 s */
 #define PART_WAIT_NS ORR_NS_PER_S
 
+typedef enum Stage {
+    STAGE_ASKED,    /* The node has asked the mate for the whole hash. */
+    STAGE_LARGE,    /* A comparison with the mate must bring the rest. */
+    STAGE_COMPARED, /* The node has asked again, because the mate may have evicted it meanwhile.
+                     */
+    STAGE_GIVEN_UP, /* The node has restarted or lacks room, and evicts the part if it may. */
+} Stage;
+
 typedef struct Part {
     uint64_t hash;
     GList link; /* in cache.due */
     OrrTime due_at;
-    OrrId mate;
-    bool is_large; /* A comparison with that mate must bring the rest. */
-    bool is_last;  /* the mate has evicted the hash, too */
-    OrrBytes key;  /* its bytes follow, with their size before them */
+    OrrTime began_at; /* The first field arrived then. */
+    OrrId mate;       /* It is none after a restart. */
+    Stage stage;
+    bool is_last; /* the mate has evicted the hash, too */
+    OrrBytes key; /* its bytes follow, with their size before them */
 } Part;
 
 /* Room */
@@ -155,20 +164,35 @@ ask_for_expiry(OrrNode *node, const OrrId *from, const OrrLwwName *name)
                                 .body = orr_bytes(text, body.used)});
 }
 
-void
+static void
+ask_for_rest(OrrNode *node, const Part *part)
+{
+    orr_node_lww_send(
+        node, &part->mate, ORR_MESSAGE_LWW_READ,
+        (OrrMove){.index = ORR_LWW_FOR_PART,
+                  .epoch = part->hash,
+                  .body = orr_bytes(part + 1, sizeof(uint32_t) + part->key.size)});
+}
+
+bool
 orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
 {
     OrrNode *node = context;
     OrrBytes key = name->key;
     OrrLwwInside *self = node->lww.inside;
+    Part *part = find_part(node, orr_xxh3(key, 0));
     OrrWriter body;
-    Part *part;
 
     if (spreads_hashes(node) && name->is_field) {
         ask_for_expiry(node, from, name);
     }
-    if (spreads_hashes(node) || self->cache.takes_whole || orr_lww_cache_is_part(node, key)) {
-        return;
+    if (part != NULL) { /* The fields so far have been evicted or deleted. */
+        part->began_at = node->now.mono_ns;
+        part->stage = part->stage == STAGE_COMPARED ? STAGE_LARGE : part->stage;
+        return true;
+    }
+    if (spreads_hashes(node) || self->cache.takes_whole) {
+        return false;
     }
     if (self->cache.parts == NULL) {
         self->cache.parts = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
@@ -178,21 +202,24 @@ orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
     orr_put_u32(&body, (uint32_t)key.size);
     *part = (Part){.hash = orr_xxh3(key, 0),
                    .link.data = part,
-                   .mate = *from,
+                   .mate = from != NULL ? *from : ORR_ID_NONE,
+                   .stage = from != NULL ? STAGE_ASKED : STAGE_GIVEN_UP,
+                   .began_at = node->now.mono_ns,
                    .due_at = node->now.mono_ns + PART_WAIT_NS,
                    .key = orr_bytes((uint8_t *)(part + 1) + body.used, key.size)};
     orr_put_bytes(&body, key);
     g_hash_table_add(self->cache.parts, part);
     g_queue_push_tail_link(&self->cache.due, &part->link);
-    orr_node_lww_send(node, from, ORR_MESSAGE_LWW_READ,
-                      (OrrMove){.index = ORR_LWW_FOR_PART,
-                                .epoch = part->hash,
-                                .body = orr_bytes(part + 1, body.used)});
+    if (from != NULL) {
+        ask_for_rest(node, part);
+    }
+    return true;
 }
 
 static void
 end_part(OrrNode *node, Part *part)
 {
+    orr_lww_end_part(node->lww.machine, part->key);
     g_queue_unlink(&node->lww.inside->cache.due, &part->link);
     g_hash_table_remove(node->lww.inside->cache.parts, part);
     orr_node_unpark(node);
@@ -218,19 +245,37 @@ postpone_part(OrrNode *node, Part *part)
     g_queue_push_tail_link(due, &part->link);
 }
 
-/* A hash that the policy never evicts is a new one, and whole. */
+static OrrStatus
+fetch_rest(OrrNode *node, const Part *part)
+{
+    return orr_lww_fetch_rest(node->lww.machine, &part->mate, part->began_at);
+}
+
+static bool
+find_hash(const OrrNode *node, const Part *part, OrrValue *hash)
+{
+    return orr_keyspace_get(node->keyspace, orr_slot_of_key(part->key), part->key, ORR_ANY_TIME,
+                            hash) == ORR_OK &&
+           hash->type == ORR_KEY_HASH;
+}
+
+/* A hash that the policy never evicts counts as a new one if the mate does not answer. If it is
+ * large, or the node has restarted, it stays hidden until a comparison has completed it. */
 static void
 evict_part(OrrNode *node, Part *part)
 {
     OrrValue hash;
-    bool stays =
-        !is_cache(node) ||
-        orr_keyspace_get(node->keyspace, orr_slot_of_key(part->key), part->key, ORR_ANY_TIME,
-                         &hash) != ORR_OK ||
-        hash.type != ORR_KEY_HASH ||
-        !(part->is_last || evicts_all_keys(node) || hash.expire_ms != ORR_EXPIRE_NEVER);
+    bool ends;
 
-    if (stays || orr_node_lww_evict(node, part->key)) {
+    if (!find_hash(node, part, &hash)) {
+        ends = true;
+    } else if (is_cache(node) &&
+               (part->is_last || evicts_all_keys(node) || hash.expire_ms != ORR_EXPIRE_NEVER)) {
+        ends = orr_node_lww_evict(node, part->key);
+    } else {
+        ends = part->stage == STAGE_ASKED || fetch_rest(node, part) == ORR_OK;
+    }
+    if (ends) {
         end_part(node, part);
     } else {
         postpone_part(node, part);
@@ -250,11 +295,16 @@ orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions)
     if (part == NULL) {
         return;
     }
-    if (versions.size == 0 && !is_full(node)) {
-        orr_lww_compare_now(machine, orr_node_lww_now(node));
-        part->is_large = true;
+    if (versions.size == 0 && part->stage == STAGE_COMPARED) {
+        end_part(node, part);
         return;
     }
+    if (versions.size == 0 && !is_full(node)) {
+        orr_lww_compare_now(machine, orr_node_lww_now(node));
+        part->stage = STAGE_LARGE;
+        return;
+    }
+    part->stage = versions.size == 0 ? STAGE_GIVEN_UP : STAGE_ASKED;
     part->is_last = versions.size > 0 && !orr_lww_export_has_fields(machine, versions);
     if (orr_lww_absorb(machine, orr_node_lww_now(node), NULL, versions) == ORR_OK &&
         !part->is_last) {
@@ -271,13 +321,16 @@ orr_lww_cache_time(OrrNode *node)
 
     while ((part = g_queue_peek_head(&node->lww.inside->cache.due)) != NULL &&
            part->due_at <= node->now.mono_ns) {
-        OrrStatus refill = part->is_large
-                               ? orr_lww_refill_status(node->lww.machine, &part->mate)
+        OrrValue hash;
+        OrrStatus refill = part->stage == STAGE_LARGE && find_hash(node, part, &hash)
+                               ? fetch_rest(node, part)
                                : ORR_REFUSED;
 
         if (refill == ORR_OK) {
-            end_part(node, part);
-        } else if (refill == ORR_AGAIN) {
+            part->stage = STAGE_COMPARED;
+            ask_for_rest(node, part);
+        }
+        if (refill != ORR_REFUSED) {
             postpone_part(node, part);
         } else {
             evict_part(node, part);

@@ -101,7 +101,8 @@ orr_evicted_find(const OrrNode *node, const OrrCommandContext *context)
     const OrrCommand *command = context->command;
     OrrEvicted evicted = {0};
 
-    if (!orr_lww_has_evicted(node->lww.machine) || orr_forward_is_guest(node, client)) {
+    if ((!orr_lww_has_evicted(node->lww.machine) && node->lww.inside->cache.due.length == 0) ||
+        orr_forward_is_guest(node, client)) {
         return evicted;
     }
     if (spread && command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0) {

@@ -270,7 +270,7 @@ void orr_lww_cache_clear(OrrNode *node);
 /* Makes room for a command. Returns until when it should wait for more, or 0. */
 OrrTime orr_lww_cache_make_room(OrrNode *node);
 /* An OrrLwwPartFunc for a node. */
-void orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name);
+bool orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name);
 bool orr_lww_cache_is_part(const OrrNode *node, OrrBytes key);
 /* The answer for a part. `versions` is empty if the hash is too large. */
 void orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions);

@@ -435,7 +435,84 @@ test_a_part_of_a_large_hash_is_not_the_whole(void)
     box_free(box);
 }
 
+static void
+write_large_hash(Box *box, const char *key)
+{
+    for (int i = 0; i < 45; i++) {
+        T_STR_EQ(say(box, 1, "HSET %s %d %050000d", key, i, 0), "1");
+    }
+}
+
+/* Node 0 has evicted the large hash h, and has fetched some of its 46 fields again. */
+static Box *
+boot_with_a_part(size_t maxmemory)
+{
+    Box *box = boot_caches(1);
+
+    write_large_hash(box, "h");
+    box_run(box, 2 * SECOND);
+    box->nodes[0].config.settings.maxmemory = maxmemory;
+    box->nodes[0].config.settings.lww_compare_rate = 1u << 20;
+    while (box_view(box, 0).key_count > 0) {
+        box_run(box, 10 * MS);
+    }
+    restart(box, 0);
+    T_STR_EQ(say(box, 1, "HSET h new 1"), "1");
+    while (box_view(box, 0).key_count == 0) {
+        box_run(box, 10 * MS);
+    }
+    box_run(box, 300 * MS);
+    return box;
+}
+
+/* A part stays hidden after a cut, and after a restart from the log or from a snapshot. That
+ * also holds if the member may no longer evict it. The whole hash outlasts a restart. */
+static void
+test_a_part_stays_hidden_after_a_restart(void)
+{
+    for (int i = 0; i < 4; i++) {
+        Box *box = boot_with_a_part(i == 0 ? 64u << 20 : 0);
+
+        isolate(box, 0);
+        if (i == 1) {
+            T_STR_EQ(await(box, 0, "SAVE"), "OK");
+        }
+        if (i < 3) {
+            restart(box, 0);
+        }
+        box_run(box, 5 * SECOND);
+        if (strcmp(await(box, 0, "HLEN h"), "0") != 0) {
+            T_HAS(heard(box), "-TRYAGAIN");
+        }
+        heal(box);
+        box_run(box, 4 * SECOND);
+        isolate(box, 0);
+        restart(box, 0);
+
+        T_STR_EQ(await(box, 0, "HLEN h"), "46");
+        box_free(box);
+    }
+}
+
+/* The others evict the hash while a member fetches it. */
+static void
+test_a_part_goes_with_its_source(void)
+{
+    Box *box = boot_with_a_part(64u << 20);
+
+    box_run(box, 1500 * MS);
+    for (size_t i = 1; i < 3; i++) {
+        T_EQ(orr_lww_evict(orr_node_lww(box->nodes[i].node), orr_bytes_of_string("h")), ORR_OK);
+    }
+    box_run(box, 6 * SECOND);
+
+    T_STR_EQ(await(box, 0, "HLEN h"), "0");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_part_stays_hidden_after_a_restart),
+    TEST(test_a_part_goes_with_its_source),
     TEST(test_a_part_of_a_large_hash_is_not_the_whole),
     TEST(test_eviction_is_no_delete),
     TEST(test_flushall_of_evicted_keys),

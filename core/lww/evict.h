@@ -1,0 +1,17 @@
+/* evict.h - eviction, for the other files of a member. Private to lww/. */
+#ifndef ORR_LWW_EVICT_H
+#define ORR_LWW_EVICT_H
+
+#include "lww/member.h"
+
+/* True if this member, or one in reach, is a full cache. */
+bool orr_lww_is_pressed(const OrrLww *self);
+bool orr_lww_is_backed_by(const OrrLww *self, const Peer *peer);
+/* A comparison with the peer has finished. */
+void orr_lww_note_refill(OrrLww *self, Peer *peer);
+/* This member has been rebuilt from the peer, and lacks what that one has evicted. */
+void orr_lww_inherit_evictions(OrrLww *self, const Peer *source);
+/* The `expire_ms` for the next record of a field in the store. It flags a part of a hash. */
+int64_t orr_lww_part_flag(OrrLww *self, const OrrLwwName *field);
+
+#endif
