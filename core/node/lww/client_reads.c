@@ -312,6 +312,10 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     if ((node->lww.inside->flags_told & ORR_ERA_FILLING) != 0) {
         return; /* it may have lost writes that it has acknowledged */
     }
+    if (question->index == ORR_LWW_FOR_PART &&
+        orr_lww_cache_is_part(node, orr_take_sized(&(OrrReader){question->body, false}))) {
+        return; /* The mate would take this part for the whole hash. */
+    }
     orr_node_lww_sync_compound(node, &peer->id);
     (void)orr_reads_put_sized(body, orr_lww_token(node->lww.machine));
     token_end = body->len;

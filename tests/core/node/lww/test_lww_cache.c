@@ -510,7 +510,36 @@ test_a_part_goes_with_its_source(void)
     box_free(box);
 }
 
+static void
+set_maxmemory(Box *box, size_t index, size_t maxmemory)
+{
+    OrrSettings *settings = &box->nodes[index].config.settings;
+
+    settings->maxmemory = maxmemory;
+    settings->maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    T_EQ(box_event(box, index, &(OrrEvent){.type = ORR_EVENT_SETTINGS, .settings = settings}),
+         ORR_OK);
+}
+
+/* A cache does not take the part of another member for the whole hash. */
+static void
+test_a_part_is_not_passed_on_as_the_whole(void)
+{
+    Box *box = boot_with_a_part(0);
+
+    box_run(box, 1500 * MS);
+    isolate(box, 1);
+    set_maxmemory(box, 2, 64u << 20);
+    T_EQ(orr_lww_evict(orr_node_lww(box->nodes[2].node), orr_bytes_of_string("h")), ORR_OK);
+    restart(box, 0);
+    box_run(box, 8 * SECOND);
+
+    T_STR_EQ(await(box, 2, "HLEN h"), "0");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_part_is_not_passed_on_as_the_whole),
     TEST(test_a_part_stays_hidden_after_a_restart),
     TEST(test_a_part_goes_with_its_source),
     TEST(test_a_part_of_a_large_hash_is_not_the_whole),
