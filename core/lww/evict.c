@@ -1,8 +1,69 @@
 /* Eviction: a member forgets its own copy of a key (docs/lww.md, "Eviction"). */
 #include "lww/evict.h"
 
+#include "base/xxh3.h"
+
 #define HURRY_BEATS 6 /* enough for a write to reach the floor */
 #define PART_FLAG (INT64_C(1) << 46)
+#define LARGE_MAX 4096u /* Beyond so many sizes, the member forgets all and learns them anew.  \
+                         */
+
+/* Large hashes. Without their sizes, a member would fetch one, evict another, and so on. */
+
+typedef struct Large {
+    uint64_t hash; /* of the key */
+    size_t size;
+} Large;
+
+static size_t
+known_size(const OrrLww *self, OrrBytes key)
+{
+    const Large *large = g_hash_table_lookup(self->cache.large, &(uint64_t){orr_xxh3(key, 0)});
+
+    return large != NULL ? large->size : 0;
+}
+
+static void
+remember_size(OrrLww *self, OrrBytes key)
+{
+    OrrLwwName name = orr_lww_name(self, key, NULL);
+    Large large = {.hash = orr_xxh3(key, 0)};
+    OrrValue stored;
+
+    if (self->cache.reserve == 0 || self->readers == NULL ||
+        !orr_lww_find_fields(self, &name, &stored)) {
+        return;
+    }
+    large.size = orr_keyspace_key_memory(self->store, name.slot, stored.key) +
+                 orr_keyspace_key_memory(*self->readers, name.slot, key);
+    if (stored.expire_ms == PART_FLAG) {
+        large.size = MAX(large.size, known_size(self, key));
+    }
+    if (large.size <= self->cache.reserve) {
+        g_hash_table_remove(self->cache.large, &large);
+        return;
+    }
+    if (g_hash_table_size(self->cache.large) == LARGE_MAX) {
+        g_hash_table_remove_all(self->cache.large);
+    }
+    g_hash_table_add(self->cache.large, g_memdup2(&large, sizeof large));
+}
+
+void
+orr_lww_set_room(OrrLww *lww, size_t room, size_t reserve)
+{
+    lww->cache.room = room;
+    lww->cache.reserve = reserve;
+}
+
+/* The margin allows for tables that grow in another way the next time. */
+bool
+orr_lww_has_room_for(const OrrLww *lww, OrrBytes key)
+{
+    size_t size = lww->cache.reserve > 0 && lww->cache.evicted ? known_size(lww, key) : 0;
+
+    return !lww->full && size + size / 16 <= lww->cache.room;
+}
 
 /* Evicting */
 
@@ -40,8 +101,8 @@ check_shared(OrrLww *self, const Item *item, void *shared)
     }
 }
 
-static void
-forget_refills(OrrLww *self)
+void
+orr_lww_forget_refills(OrrLww *self)
 {
     self->compare.refills = false;
     for (guint i = 0; i < self->peers->len; i++) {
@@ -75,7 +136,7 @@ orr_lww_evict(OrrLww *lww, OrrBytes key)
     if (!shared) {
         return ORR_AGAIN;
     }
-    forget_refills(lww);
+    orr_lww_forget_refills(lww);
     if (!lww->cache.evicted) {
         lww->cache.evicted = true;
         orr_lww_store_marks(lww);
@@ -83,6 +144,7 @@ orr_lww_evict(OrrLww *lww, OrrBytes key)
             orr_lww_beat(lww);
         }
     }
+    remember_size(lww, key);
     orr_lww_each(lww, names, evict_item, NULL);
     return ORR_OK;
 }
@@ -104,6 +166,7 @@ orr_lww_note_refill(OrrLww *self, Peer *peer)
         }
     }
     self->cache.evicted = false;
+    g_hash_table_remove_all(self->cache.large);
 }
 
 /* A member without a limit may stand beside caches. A rebuild from a cache takes the evicted
@@ -138,6 +201,7 @@ orr_lww_fetch_evicted(OrrLww *lww)
         Peer *peer = lww_peer_at(lww, i);
 
         if (!peer->is_cache && !peer->is_old && !peer->refilled) {
+            g_hash_table_remove_all(lww->cache.large); /* The member must try them all. */
             status = lww->full ? ORR_FULL : ORR_AGAIN;
             peer->asked |= !lww->full && lww->compare.stage == COMPARE_NONE;
         }
@@ -182,7 +246,7 @@ orr_lww_set_full(OrrLww *lww, bool full)
 {
     lww->full = full;
     if (full) {
-        forget_refills(lww);
+        orr_lww_forget_refills(lww);
     }
 }
 
@@ -211,7 +275,7 @@ void
 orr_lww_inherit_evictions(OrrLww *self, const Peer *source)
 {
     if (source->has_evicted && !self->cache.evicted) {
-        forget_refills(self);
+        orr_lww_forget_refills(self);
         self->cache.evicted = true;
         orr_lww_store_marks(self);
     }

@@ -7,6 +7,8 @@
 /* True if this member, or one in reach, is a full cache. */
 bool orr_lww_is_pressed(const OrrLww *self);
 bool orr_lww_is_backed_by(const OrrLww *self, const Peer *peer);
+/* This member lacks a key again, whatever it has fetched so far. */
+void orr_lww_forget_refills(OrrLww *self);
 /* A comparison with the peer has finished. */
 void orr_lww_note_refill(OrrLww *self, Peer *peer);
 /* This member has been rebuilt from the peer, and lacks what that one has evicted. */

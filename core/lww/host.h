@@ -42,6 +42,10 @@ void orr_lww_store_marks(OrrLww *self);
 void orr_lww_set_cache(OrrLww *lww, OrrNow now, bool is_cache);
 /* True from an eviction until the member has fetched all keys again; also after a restart. */
 bool orr_lww_has_evicted(const OrrLww *lww);
+/* The host has `room` bytes left, and is full below `reserve`; 0: it has no limit. A comparison
+ * brings an evicted hash that exceeds the reserve back only if it fits. */
+void orr_lww_set_room(OrrLww *lww, size_t room, size_t reserve);
+bool orr_lww_has_room_for(const OrrLww *lww, OrrBytes key);
 /* The host needs room and can evict nothing. Members then exchange heartbeats faster. */
 void orr_lww_hurry(OrrLww *lww, OrrNow now);
 /* `on_part` gets the context of the sink when the first field of a hash, or its PERSIST,

@@ -112,6 +112,7 @@ orr_lww_new(const OrrLwwConfig *config)
     self->peers = g_ptr_array_new_with_free_func(peer_free);
     self->sweep.cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
     self->purge.all = g_ptr_array_new_with_free_func(orr_lww_purge_free);
+    self->cache.large = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     self->batch_size = ORR_LWW_BATCH_SIZE;
     make_buffers(self);
     orr_lww_set(self, config);
@@ -150,6 +151,7 @@ orr_lww_free_but_store(OrrLww *lww)
     g_ptr_array_unref(lww->purge.all);
     g_ptr_array_unref(lww->arrays);
     g_ptr_array_unref(lww->byte_arrays);
+    g_hash_table_unref(lww->cache.large);
     g_free(lww->dropped.table);
     g_free(lww);
     return store;
@@ -451,7 +453,7 @@ unequal_ns(const OrrLww *self, const Peer *peer)
     if (!orr_marks_cover(self->seen, peer->pending)) {
         since = MIN(since, peer->pending_at);
     }
-    if (peer->difference != 0 && !self->full) {
+    if (peer->difference != 0 && !self->full && g_hash_table_size(self->cache.large) == 0) {
         since = MIN(since, peer->differs_at);
     }
     return since != ORR_NEVER ? self->now.mono_ns - since : 0;

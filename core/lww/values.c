@@ -1,5 +1,6 @@
 /* Merging the items of other members, and listing conflicts. */
 #include "lww/blind.h"
+#include "lww/evict.h"
 #include "wire/decimal.h"
 
 #include <orrery/slots.h>
@@ -390,8 +391,9 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
         !orr_lww_same_origin(&item->value.write.stamp, &news->write.stamp)) {
         return true;
     }
-    if (self->full && !source->wanted && item->digest == 0 &&
+    if (!source->wanted && item->digest == 0 && !orr_lww_has_room_for(self, item->name.key) &&
         orr_lww_is_within(self->seen, news) && !orr_lww_has_live_field(self, &item->name, -1)) {
+        orr_lww_forget_refills(self);
         return true; /* evicted */
     }
     return is_outlived(self, &item->name, news, &item->value);

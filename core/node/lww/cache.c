@@ -64,6 +64,10 @@ is_full(const OrrNode *node)
 void
 orr_lww_cache_update(OrrNode *node)
 {
+    size_t most = node->config.settings.maxmemory;
+
+    orr_lww_set_room(node->lww.machine, most - MIN(most, orr_node_data_used(node)),
+                     most / 8 * (8 - FULL_EIGHTHS));
     orr_lww_set_cache(node->lww.machine, orr_node_lww_now(node), is_cache(node));
     orr_lww_set_full(node->lww.machine, is_full(node));
 }
@@ -89,6 +93,9 @@ orr_lww_cache_make_room(OrrNode *node)
 
     self->cache.has_verdict = false;
     self->cache.has_room = orr_node_make_room(node);
+    if (self->cache.due.length > 0) {
+        orr_lww_cache_update(node); /* The next hash of a comparison may no longer fit. */
+    }
     if (self->cache.has_room || !may_get_room(node)) {
         self->cache.wait_until = 0;
         return 0;
@@ -299,7 +306,7 @@ orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions)
         end_part(node, part);
         return;
     }
-    if (versions.size == 0 && !is_full(node)) {
+    if (versions.size == 0 && !is_full(node) && orr_lww_has_room_for(machine, part->key)) {
         orr_lww_compare_now(machine, orr_node_lww_now(node));
         part->stage = STAGE_LARGE;
         return;

@@ -521,6 +521,28 @@ set_maxmemory(Box *box, size_t index, size_t maxmemory)
          ORR_OK);
 }
 
+/* One of two large hashes fits. The cache keeps it, and fetches the other when it has room. */
+static void
+test_a_cache_fetches_only_hashes_that_fit(void)
+{
+    Box *box = boot_caches(1);
+    OrrLwwView view;
+
+    set_maxmemory(box, 0, 8u << 20);
+    write_large_hash(box, "a");
+    write_large_hash(box, "b");
+    box_run(box, 15 * SECOND);
+    orr_lww_view(orr_node_lww(box->nodes[0].node), &view);
+    T_TRUE(view.fetched <= 90);
+    T_EQ(view.unequal_ns, 0);
+    T_STR_EQ(say(box, 0, "HLEN a;HLEN b"), "0 45");
+
+    set_maxmemory(box, 0, 16u << 20);
+    box_run(box, 65 * SECOND);
+    T_STR_EQ(say(box, 0, "HLEN a;HLEN b"), "45 45");
+    box_free(box);
+}
+
 /* A cache does not take the part of another member for the whole hash. */
 static void
 test_a_part_is_not_passed_on_as_the_whole(void)
@@ -539,6 +561,7 @@ test_a_part_is_not_passed_on_as_the_whole(void)
 }
 
 static const Test TESTS[] = {
+    TEST(test_a_cache_fetches_only_hashes_that_fit),
     TEST(test_a_part_is_not_passed_on_as_the_whole),
     TEST(test_a_part_stays_hidden_after_a_restart),
     TEST(test_a_part_goes_with_its_source),
