@@ -98,7 +98,7 @@ orr_lww_take_sync_request(OrrLww *lww)
 }
 
 static OrrStatus
-on_ask(OrrLww *self, const Peer *peer, OrrBytes request)
+on_ask(OrrLww *self, Peer *peer, OrrBytes request)
 {
     ReconcileRequest asked;
     OrrBytes reply;
@@ -107,6 +107,7 @@ on_ask(OrrLww *self, const Peer *peer, OrrBytes request)
     if (orr_reconcile_decode_request(self->sums, request, &asked) &&
         asked.stage == STAGE_SLOTS) {
         orr_repair_begin(peer->repair, self);
+        orr_lww_hold_backlog(self, peer);
     }
     if (status == ORR_OK) {
         orr_lww_begin_message(self, MESSAGE_ANSWER);

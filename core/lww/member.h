@@ -121,6 +121,7 @@ typedef struct Peer {
     /* our operations */
     Mark sent;
     Mark acked;
+    Mark held; /* Its repair brings those up to here, so the later ones are kept; or 0. */
     uint64_t position;     /* of `acked` */
     uint64_t before_purge; /* the host sees no later position until it reaches purge.end */
     OrrTime moved_at;      /* when `acked` changed, or sending began again */
@@ -585,6 +586,8 @@ OrrStatus orr_lww_merge_postponed(OrrLww *self, const Source *source);
 /* Adds an operation to the backlog: the item now has this value. */
 void orr_lww_append(OrrLww *self, const OrrStamp *stamp, const OrrLwwName *name,
                     OrrBytes encoded);
+/* If the peer begins a repair, the backlog grows until it has caught up. */
+void orr_lww_hold_backlog(OrrLww *self, Peer *peer);
 /* Forgets the backlog, so that the others compare. */
 void orr_lww_skip_backlog(OrrLww *self);
 /* Call it before a peer joins or starts anew. A cache forgets the operations that all have had:

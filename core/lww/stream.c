@@ -13,6 +13,7 @@
 #define WINDOW_SIZE (1u << 20) /* bytes on their way to one peer */
 #define HEAD_SIZE_MAX 64u      /* of a message, before the operations */
 #define BACKLOG_SIZE_MAX (1u << 30)
+#define HELD_FACTOR 16u /* During a repair the backlog may be so many times as large. */
 
 /* The backlog */
 
@@ -68,21 +69,76 @@ drop_operations(OrrLww *self, guint count)
     }
 }
 
+void
+orr_lww_hold_backlog(OrrLww *self, Peer *peer)
+{
+    if (peer->acked < self->backlog.start || lww_is_outdated(self, peer->seen, self->floor)) {
+        peer->held =
+            orr_marks_get(self->seen, &self->config.self, self->clock.last.incarnation);
+    }
+}
+
+/* True if a peer needs more than the last `kept` bytes to catch up after its repair. Without
+ * them it would need another repair, and under steady writes one after the other. */
+static bool
+is_held(const OrrLww *self, size_t kept)
+{
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
+        Mark had = MAX(peer->held, peer->acked);
+
+        if (peer->held != 0 && had >= self->backlog.start && lww_is_in_reach(self, peer) &&
+            self->backlog.bytes->len - begin_of(self, first_after(self, had)) > kept) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+end_holds(OrrLww *self)
+{
+    for (guint i = 0; i < self->peers->len; i++) {
+        Peer *peer = lww_peer_at(self, i);
+
+        peer->held = peer->acked < peer->held ? peer->held : 0;
+    }
+}
+
+/* An array never gives memory back by itself. */
+static void
+shrink_backlog(OrrLww *self)
+{
+    gsize size;
+    gsize count;
+    g_autofree uint8_t *bytes = g_byte_array_steal(self->backlog.bytes, &size);
+    g_autofree Operation *operations = g_array_steal(self->backlog.operations, &count);
+
+    g_byte_array_append(self->backlog.bytes, bytes, (guint)size);
+    g_array_append_vals(self->backlog.operations, operations, (guint)count);
+}
+
 /* Drops the first operations if there are `slack` bytes too many. Half of the maximum goes at
  * once, so that the rest is moved rarely. */
 static void
 trim_backlog(OrrLww *self, size_t slack)
 {
     size_t most = MIN(self->config.backlog_size, BACKLOG_SIZE_MAX);
+    size_t size = self->backlog.bytes->len;
     guint count = 1;
 
-    if (self->backlog.bytes->len <= most + slack) {
+    if (size <= most + slack ||
+        (size / HELD_FACTOR < most && size < BACKLOG_SIZE_MAX && is_held(self, most / 2))) {
         return;
     }
     while (self->backlog.bytes->len - begin_of(self, count) > most / 2) {
         count++;
     }
     drop_operations(self, count);
+    end_holds(self);
+    if (size / 2 > most + ORR_LWW_MESSAGE_SIZE_MAX) {
+        shrink_backlog(self);
+    }
 }
 
 void

@@ -136,7 +136,33 @@ test_a_slot_has_too_many_differences_to_list(void)
     watch_repair((Case){.slots = 1, .others = 60000, .value_size = 1, .renames_late = true});
 }
 
+/* The writes during each comparison exceed the backlog. The member catches up all the same. */
+static void
+test_a_member_catches_up_under_steady_writes(void)
+{
+    g_autofree char *value = g_strnfill(1000, 'x');
+    Case trial = {.slots = 1000};
+    OrrLwwPeerView peer;
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig.config.backlog_size = 50000;
+    rig.config.compare_bytes_per_s = 100000;
+    rig_restart_all(&rig);
+    for (unsigned i = 0; i < 2000; i++) {
+        rig_cut(&rig, 1, i > 300 && i < 700);
+        rig_set(&rig, 0, key_of(&trial, "key", i % 300), value);
+        rig_run(&rig, S / 100);
+    }
+
+    T_EQ(orr_lww_peer(rig.members[0].lww, 0, &peer), ORR_OK);
+    T_TRUE(peer.acked + 10 > orr_lww_position(rig.members[0].lww));
+    T_TRUE(rig_is_equal(&rig));
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_member_catches_up_under_steady_writes),
     TEST(test_a_small_slot_arrives_whole),
     TEST(test_a_small_slot_brings_its_later_writes),
     TEST(test_a_large_slot_brings_deletes_last),
