@@ -11,6 +11,7 @@
 #include "base/xxh3.h"
 #include "lww/evict.h"
 #include "lww/member.h"
+#include "lww/spread.h"
 #include "lww/sums.h"
 #include "placement/bits.h"
 #include "placement/siphash.h"
@@ -344,16 +345,9 @@ walk_object(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context)
 void
 orr_lww_walk_key(OrrLww *self, OrrBytes key, ItemFunc visit, void *context)
 {
-    OrrLwwName name = orr_lww_name(self, key, NULL);
-
-    if (self->config.hash_slot_by != ORR_HASH_SLOT_BY_FIELD) {
-        walk_object(self, &name, visit, context);
-        return;
-    }
-    for (uint32_t slot = orr_keyspace_next_slot(self->store, 0); slot < ORR_SLOT_COUNT;
-         slot = orr_keyspace_next_slot(self->store, slot + 1)) {
-        name.slot = (uint16_t)slot;
-        walk_object(self, &name, visit, context);
+    for (uint32_t slot = orr_lww_spread_next(self, key, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_lww_spread_next(self, key, slot + 1)) {
+        walk_object(self, &(OrrLwwName){.slot = (uint16_t)slot, .key = key}, visit, context);
     }
 }
 
@@ -485,6 +479,8 @@ recount(OrrLww *self, const Item *old, const OrrVersioned *value)
 {
     uint64_t hash = orr_lww_hash(self, &old->name);
 
+    orr_lww_spread_count(self, &old->name,
+                         (self->blob->len > DIGEST_SIZE) - (old->digest != 0));
     if (old->digest != 0) {
         orr_reconcile_sums_remove(self->sums, hash, old->digest);
         self->mortal -= is_mortal(&old->value);
@@ -640,6 +636,7 @@ recover_item(OrrLww *self, const Item *item, void *context)
 
     (void)context;
     count_in(self, orr_lww_hash(self, &item->name), item->digest, &item->value);
+    orr_lww_spread_count(self, &item->name, 1);
     orr_lww_show_item(self, item);
     if (!orr_id_equal(&latest.node, &self->config.self)) {
         self->firm = MAX(self->firm, orr_mark_of(&latest));
@@ -688,6 +685,7 @@ orr_lww_recover(OrrLww *self)
         memset(self->sums->sums, 0, sizeof self->sums->sums);
         memset(self->sums->counts, 0, sizeof self->sums->counts);
         self->sums->total = self->view.keys = self->mortal = 0;
+        orr_lww_spread_clear(self);
     }
     orr_lww_each(self, damaged, demote, NULL);
     cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);

@@ -1,5 +1,6 @@
 #include "lww/host.h"
 #include "lww/member.h"
+#include "lww/spread.h"
 #include "lww/sums.h"
 
 #define BUFFER_SIZE 256u /* at first */
@@ -152,6 +153,7 @@ orr_lww_free_but_store(OrrLww *lww)
     g_ptr_array_unref(lww->arrays);
     g_ptr_array_unref(lww->byte_arrays);
     g_hash_table_unref(lww->cache.large);
+    orr_lww_spread_clear(lww);
     g_free(lww->dropped.table);
     g_free(lww);
     return store;

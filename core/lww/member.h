@@ -205,7 +205,8 @@ struct OrrLww {
     OrrVersion version;          /* of the last record */
     OrrKeyspace *const *readers; /* orr_lww_share_with(); or NULL */
     Trailers *trailers;
-    size_t mortal; /* items that are deleted or expire */
+    GArray **spread; /* of spread.c; or NULL */
+    size_t mortal;   /* items that are deleted or expire */
     bool full;
     bool imported;
     uint64_t live_hints[LIVE_HINTS]; /* by hash of a key: a cursor near a field with a value */

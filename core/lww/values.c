@@ -1,6 +1,7 @@
 /* Merging the items of other members, and listing conflicts. */
 #include "lww/blind.h"
 #include "lww/evict.h"
+#include "lww/spread.h"
 #include "wire/decimal.h"
 
 #include <orrery/slots.h>
@@ -434,8 +435,8 @@ clear_evicted(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
         clear_fields(self, name, sequel);
         return;
     }
-    for (uint32_t slot = orr_keyspace_next_slot(self->store, 0); slot < ORR_SLOT_COUNT;
-         slot = orr_keyspace_next_slot(self->store, slot + 1)) {
+    for (uint32_t slot = orr_lww_spread_next(self, name->key, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_lww_spread_next(self, name->key, slot + 1)) {
         part.slot = (uint16_t)slot;
         if (orr_lww_has_fields(self, &part)) {
             clear_fields(self, &part, sequel);

@@ -1,5 +1,7 @@
 #include "lww_rig.h"
 
+#include <time.h>
+
 #define S ORR_NS_PER_S
 #define MS ORR_NS_PER_MS
 
@@ -418,7 +420,41 @@ test_lww_random_partitions_end_equal(void)
     T_EQ(wrong, 0);
 }
 
+/* With slots by field, evicting keys costs about as much as writing them, and finds all fields,
+ * also after a restart. */
+static void
+test_eviction_visits_only_the_slots_of_a_key(void)
+{
+    clock_t began = clock();
+    clock_t writing;
+    char key[16];
+    Rig rig;
+
+    rig_fill(&rig, 1, 1);
+    rig.config.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    for (unsigned i = 0; i < 4000; i++) {
+        if (i % 2000 == 0) {
+            rig_restart_all(&rig);
+        }
+        g_snprintf(key, sizeof key, "%u", i);
+        rig_hset(&rig, 0, key, key, "v");
+        rig_hset(&rig, 0, key, "{f}1", "v");
+        rig_hset(&rig, 0, key, "{f}2", "v");
+        rig_hset(&rig, 0, "0", key, "v");
+    }
+    writing = clock() - began;
+    for (unsigned i = 0; i < 4000; i++) {
+        g_snprintf(key, sizeof key, "%u", i);
+        T_EQ(orr_lww_evict(rig.members[0].lww, orr_bytes_of_string(key)), ORR_OK);
+    }
+
+    T_TRUE(clock() - began < 10 * writing);
+    T_EQ(orr_keyspace_count(rig.members[0].visible), 0);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_eviction_visits_only_the_slots_of_a_key),
     TEST(test_lww_spreads_writes),
     TEST(test_lww_heals_a_partition),
     TEST(test_an_expiry_that_ends_a_concurrent_set_is_a_conflict),
