@@ -311,6 +311,12 @@ is_unshared(const OrrLww *self, const OrrStamp *stamp)
 static void
 visit_unshared(OrrLww *self, const Item *item, void *context)
 {
+    if (orr_lww_is_unlinking(self) && orr_lww_is_purged(self, &item->name, &item->value)) {
+        OrrWrite pending = {.stamp = self->clock.last, .kind = ORR_WRITE_DELETE};
+
+        visit_item(self, &(Item){.name = item->name, .value.write = pending}, context);
+        return;
+    }
     for (size_t i = 0; i < lww_part_count(&item->value); i++) {
         if (is_unshared(self, lww_part(&item->value, i))) {
             visit_item(self, item, context);

@@ -2,6 +2,8 @@
  */
 #include "lww_rig.h"
 
+#include "lww/host.h"
+
 #define S ORR_NS_PER_S
 #define MS ORR_NS_PER_MS
 #define LATE 2u /* This member is cut off. */
@@ -240,7 +242,40 @@ test_a_restart_keeps_which_peer_is_absent(void)
     rig_clear(&rig);
 }
 
+static void
+count_delete(void *count, const OrrLwwName *name, const OrrVersioned *value)
+{
+    *(unsigned *)count += name->is_field && value->write.kind == ORR_WRITE_DELETE;
+}
+
+/* The deletes that an UNLINK has yet to write are among the writes that only its member has. */
+static void
+test_pending_deletes_are_unshared(void)
+{
+    OrrRecord record = {.kind = ORR_RECORD_DELETE, .key = orr_bytes_of_string("h")};
+    unsigned deletes = 0;
+    OrrLww *lww;
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    lww = rig.members[0].lww;
+    for (char field[] = "a"; field[0] < 'f'; field[0]++) {
+        rig_hset(&rig, 0, "h", field, "v");
+    }
+    rig_run(&rig, 3 * ORR_NS_PER_S);
+    orr_lww_set_batch_size(lww, 2);
+    orr_lww_allow_purges(lww, true);
+    orr_lww_set_unlinking(lww, true);
+    record.slot = orr_slot_of_key(record.key);
+    T_EQ(orr_lww_apply(lww, rig_now(&rig.members[0]), &record), ORR_OK);
+
+    orr_lww_unshared_items(lww, count_delete, &deletes);
+    T_EQ(deletes, 5);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_pending_deletes_are_unshared),
     TEST(test_a_restart_keeps_which_peer_is_absent),
     TEST(test_a_delete_of_another_type_is_listed),
     TEST(test_a_late_expiry_spares_a_new_hash),
