@@ -9,13 +9,13 @@ export LC_ALL=C
 status=0
 
 # Prints "SOURCE KIND SYMBOL" for the global symbols of each source file below the folder $1.
+# One nm reads all objects, because each start of nm loads the plugins of the compilers.
 symbols() {
-    local source object
-    awk -F '"' '$2 == "file" { file = $4 } $2 == "output" { print file, $4 }' "$build/compile_commands.json" |
-        sed -nE "s|^(\.\./)+([^ ]*/)?($1/[^ ]+) |\3 |p" | grep -v ' \(tests\|bench\)/' | sort -u -k1,1 |
-        while read -r source object; do
-            nm -g "$build/$object" | awk -v source="$source" '{ print source, $(NF - 1), $NF }' || exit
-        done
+    local objects
+    objects=$(awk -F '"' '$2 == "file" { file = $4 } $2 == "output" { print file, $4 }' "$build/compile_commands.json" |
+        sed -nE "s|^(\.\./)+([^ ]*/)?($1/[^ ]+) |\3 |p" | grep -v ' \(tests\|bench\)/' | sort -u -k1,1)
+    cut -d ' ' -f 2 <<<"$objects" | (cd "$build" && xargs -r nm -gAP) |
+        awk 'NR == FNR { source[$2 ":"] = $1; next } { print source[$1], $3, $2 }' <(echo "$objects") -
 }
 
 # Prints "SOURCE I HEADER" for each #include of a header below the folder $1. The struct of a node
