@@ -26,9 +26,11 @@ expect() {
 }
 
 first=$root/scenarios/first-steps.yaml
-for file in "$root"/scenarios/*.yaml "$root"/scenarios/*/*.yaml; do
-    expect 0 'fine: ' "$orrery" check "$file"
-done
+# One process checks all files, because a start under the sanitizers costs more than a check.
+shipped=("$root"/scenarios/*.yaml "$root"/scenarios/*/*.yaml)
+"$orrery" check "${shipped[@]}" >"$dir/out" || { echo "check of all scenarios: exit $?, not 0"; status=1; }
+diff <(printf '%s\n' "${shipped[@]}") <(sed -n 's/: fine: .*//p' "$dir/out") ||
+    { echo "check does not call these scenarios fine"; status=1; }
 for file in "$root"/tests/sim/bad-scenarios/*.yaml; do
     expect 65 "$(basename "$file"):[0-9]+:[0-9]+: " "$orrery" check "$file"
 done
