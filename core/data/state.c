@@ -7,6 +7,7 @@
 
 #define GENERATION_SIZE_MIN 65536u /* bytes before a new generation is worth it */
 #define TAG_STORED ORR_STATE_TAGS  /* all entries up to this one, u64, were on the disk */
+#define RETRIED_FILES_MAX 64u      /* So many failed files are removed a second time. */
 
 typedef struct Value {
     GByteArray *bytes; /* NULL: never set */
@@ -17,7 +18,7 @@ struct OrrStateLog {
     OrrFileKind kind;
     Value values[ORR_STATE_TAG_STRICT + 1];
     uint32_t generation; /* that the next flush writes to */
-    uint32_t oldest;     /* files of older generations are gone */
+    GArray *files;       /* These generations may have a file; uint32_t, in ascending order. */
     uint64_t sequence;
     size_t size;       /* of the present generation's file */
     bool dirty;        /* written, and not synced */
@@ -36,7 +37,7 @@ orr_state_new(OrrFileKind kind)
 
     state->kind = kind;
     state->generation = 0;
-    state->oldest = 1;
+    state->files = g_array_sized_new(false, false, sizeof(uint32_t), 4);
     state->fresh = true;
     state->scratch = g_byte_array_new();
     return state;
@@ -54,6 +55,7 @@ orr_state_free(OrrStateLog *state)
         }
     }
     g_byte_array_unref(state->scratch);
+    g_array_unref(state->files);
     g_free(state);
 }
 
@@ -179,23 +181,33 @@ read_file(OrrStateLog *state, const OrrFile *file, uint64_t *torn_size, char *wh
     return ORR_OK;
 }
 
+static void
+note_file(OrrStateLog *state, uint32_t generation)
+{
+    guint at = state->files->len;
+
+    while (at > 0 && g_array_index(state->files, uint32_t, at - 1) > generation) {
+        at--;
+    }
+    g_array_insert_val(state->files, at, generation);
+    state->generation = MAX(state->generation, generation);
+}
+
 OrrStatus
 orr_state_recover(OrrStateLog *state, const OrrFile *files, size_t file_count,
                   uint64_t *torn_size, char *where)
 {
-    uint32_t newest = 0;
-    uint32_t oldest = UINT32_MAX;
-
+    state->generation = 0;
+    g_array_set_size(state->files, 0);
     for (size_t i = 0; i < file_count; i++) {
         if (files[i].kind == state->kind) {
-            newest = MAX(newest, files[i].generation);
-            oldest = MIN(oldest, files[i].generation);
+            note_file(state, files[i].generation);
         }
     }
-    state->generation = newest;
-    state->oldest = newest == 0 ? 1 : oldest;
     state->fresh = true;
-    for (uint32_t generation = oldest; generation <= newest; generation++) {
+    for (guint at = 0; at < state->files->len; at++) {
+        uint32_t generation = g_array_index(state->files, uint32_t, at);
+
         for (size_t i = 0; i < file_count; i++) {
             if (files[i].kind == state->kind && files[i].generation == generation) {
                 OrrStatus status = read_file(state, &files[i], torn_size, where);
@@ -327,6 +339,7 @@ begin_file(OrrStateLog *state, uint64_t op)
     FrameHeader header = {state->kind, 0, ++state->generation, state->sequence + 1,
                           ORR_ID_NONE};
 
+    note_file(state, state->generation);
     orr_frame_put_header(state->scratch, &header);
     put_values(state, true);
 
@@ -384,6 +397,9 @@ orr_state_stored(OrrStateLog *state, uint64_t op, OrrStatus status, OrrEffects *
         if (op != 0 && op == state->begin_op) { /* The file has nothing that was promised. */
             orr_effects_store(out, 0, state->kind, state->generation, ORR_STORE_REMOVE, false,
                               ORR_BYTES_EMPTY);
+            if (state->files->len > RETRIED_FILES_MAX) {
+                g_array_set_size(state->files, state->files->len - 1);
+            }
         }
         for (size_t i = 0; i <= ORR_STATE_TAG_STRICT; i++) {
             state->values[i].changed = state->values[i].bytes != NULL;
@@ -398,8 +414,8 @@ orr_state_stored(OrrStateLog *state, uint64_t op, OrrStatus status, OrrEffects *
         return;
     }
     state->begin_op = 0;
-    while (state->oldest < state->generation) {
-        orr_effects_store(out, 0, state->kind, state->oldest++, ORR_STORE_REMOVE, false,
-                          ORR_BYTES_EMPTY);
+    for (; state->files->len > 1; g_array_remove_index(state->files, 0)) {
+        orr_effects_store(out, 0, state->kind, g_array_index(state->files, uint32_t, 0),
+                          ORR_STORE_REMOVE, false, ORR_BYTES_EMPTY);
     }
 }

@@ -264,6 +264,32 @@ test_a_large_value_takes_its_size_once(void)
     disk_free(&disk);
 }
 
+/* The work after a full disk does not grow with the time for which the disk was full. */
+static void
+test_a_long_failure_leaves_little_to_remove(void)
+{
+    OrrStateLog *state = orr_state_new(ORR_FILE_STATE);
+    OrrEffects *effects = orr_effects_new();
+    OrrFile files[] = {{.kind = ORR_FILE_STATE, .generation = 5000},
+                       {.kind = ORR_FILE_STATE, .generation = 7}};
+    uint64_t torn = 0;
+    char where[160];
+
+    T_EQ(orr_state_recover(state, files, 2, &torn, where), ORR_OK);
+    set_text(state, 0, "vote");
+    for (uint64_t op = 1; op <= 1000; op++) {
+        T_TRUE(orr_state_flush(state, op, effects));
+        orr_effects_clear(effects);
+        orr_state_stored(state, op, op < 1000 ? ORR_IO : ORR_OK, effects);
+    }
+
+    T_TRUE(orr_effects_count(effects) < 100);
+    T_EQ(orr_effects_get(effects, 0).store.generation, 7);
+    T_EQ(orr_effects_get(effects, 1).store.generation, 5000);
+    orr_state_free(state);
+    orr_effects_free(effects);
+}
+
 static const Test TESTS[] = {
     TEST(test_state_survives_a_cut_at_every_byte),
     TEST(test_state_notices_damage_to_its_last_values),
@@ -271,6 +297,7 @@ static const Test TESTS[] = {
     TEST(test_state_is_written_now_and_synced_later),
     TEST(test_state_files_do_not_grow_for_ever),
     TEST(test_a_large_value_takes_its_size_once),
+    TEST(test_a_long_failure_leaves_little_to_remove),
 };
 
 T_MAIN("state", TESTS)
