@@ -11,6 +11,7 @@
 
 #define MAGIC_SIZE 4u
 #define PREFIX_SIZE 4u
+#define TYPE_AT 5u /* A frame of the bus has its OrrMessageType in this byte. */
 
 typedef struct Peer Peer;
 
@@ -23,6 +24,7 @@ typedef struct Pipe {
     LiveStream *stream;
     GByteArray *input; /* the beginning of a frame */
     bool stands;
+    bool has_warned_of_drops;
 } Pipe;
 
 struct Peer {
@@ -456,6 +458,26 @@ live_link_set_tls(LiveLink *link, LiveTls *tls)
     link->tls = tls;
 }
 
+/* Published messages have no flow control, and must leave room for replication and moves. */
+static bool
+drops_message(Pipe *pipe, OrrBytes frame)
+{
+    size_t pending = live_stream_pending(pipe->stream);
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+
+    pipe->has_warned_of_drops &= pending > 0;
+    if (pending <= LIVE_LINK_PUBLISH_MAX || frame.data[TYPE_AT] != ORR_MESSAGE_PUBLISH) {
+        return false;
+    }
+    if (!pipe->has_warned_of_drops) {
+        pipe->has_warned_of_drops = true;
+        orr_address_format_ip(&pipe->peer->address, ip);
+        live_log(LIVE_LOG_WARNING, "drops published messages for %s:%u, which reads too slowly",
+                 ip, pipe->peer->address.port);
+    }
+    return true;
+}
+
 void
 live_link_send(LiveLink *link, const OrrAddress *to, OrrLane lane, OrrBytes frame)
 {
@@ -479,6 +501,8 @@ live_link_send(LiveLink *link, const OrrAddress *to, OrrLane lane, OrrBytes fram
         uint32_t prefix = GUINT32_TO_LE((uint32_t)frame.size);
 
         live_stream_write(peer->sending->stream, orr_bytes(&prefix, PREFIX_SIZE));
+    } else if (drops_message(peer->sending, frame)) {
+        return;
     }
     live_stream_write(peer->sending->stream, frame);
     if (live_stream_pending(peer->sending->stream) > LIVE_LINK_QUEUE_MAX) {

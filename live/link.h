@@ -24,7 +24,8 @@
 #include "loop.h"
 #include "tls.h"
 
-#define LIVE_LINK_QUEUE_MAX (256u << 20) /* bytes to one peer; more breaks the link */
+#define LIVE_LINK_QUEUE_MAX (256u << 20)   /* bytes to one peer; more breaks the link */
+#define LIVE_LINK_PUBLISH_MAX (192u << 20) /* A longer queue takes no published messages. */
 #define LIVE_LINK_PEERS_MAX 4096u
 #define LIVE_LINK_STRANGERS_MAX 256u /* accepted, and no hello yet */
 #define LIVE_LINK_TIMEOUT_MS 10000u  /* without an answer of the other end's TCP */

@@ -2,15 +2,16 @@
 """Messages between clients of a daemon on real sockets: a subscriber that does not take them is cut
 off, the others hear all of them, and SHUTDOWN ends the process.
 
-    tests/live/live_messages.py ORRERYD          about 5 seconds
+    tests/live/live_messages.py ORRERYD          about 8 seconds
 """
 import os
+import signal
 import sys
 import tempfile
 
 sys.dont_write_bytecode = True
 from live_sessions import wait_until_ok
-from rigs.live_nodes import free_ports, spawn
+from rigs.live_nodes import Node, free_ports, spawn, wait_for
 from rigs.resp import Connection
 
 SIZE = 1 << 20
@@ -44,6 +45,38 @@ def slow_and_quick(port, process):
           % (heard, peak >> 10))
 
 
+def flood(folder):
+    """Messages for a paused replica do not break the connection that carries its writes."""
+    primary = Node(sys.argv[1], folder, "primary", ["--slots", "0-16383"])
+    replica = Node(sys.argv[1], folder, "replica", [])
+    for node in primary, replica:
+        node.start()
+        assert wait_for(lambda: node.get("/readyz")[0] in (200, 503), 20)
+    wait_until_ok(primary.port)
+    sender = Connection(primary.port, 60)
+    listener = Connection(replica.port, 60)
+    name = sender.ask(b"CLUSTER", b"MYID").decode()
+    replica.ask("CLUSTER", "MEET", "127.0.0.1", str(primary.port), str(primary.bus))
+    assert wait_for(lambda: replica.ask("CLUSTER", "REPLICATE", name) == "+OK\r\n", 20)
+    assert wait_for(lambda: "master_link_status:up" in replica.ask("INFO"), 20)
+    assert sender.ask(b"CONFIG", b"SET", b"node-timeout", b"60s") == b"OK"
+    listener.ask(b"SUBSCRIBE", b"news")
+
+    replica.process.send_signal(signal.SIGSTOP)
+    for i in range(280):
+        sender.ask(b"PUBLISH", b"other", b"x" * SIZE)
+        if i == 50:
+            sender.ask(b"PUBLISH", b"news", b"queued")
+    replica.process.send_signal(signal.SIGCONT)
+
+    assert sender.ask(b"SET", b"k", b"v") == b"OK" and int(sender.ask(b"WAIT", b"1", b"0")) == 1
+    replica.ask("PUBLISH", "news", "later")
+    assert listener.read()[2] == b"queued", "the connection broke"
+    for node in primary, replica:
+        node.process.kill()
+        node.process.wait()
+
+
 def shutdown(port, process):
     client = Connection(port, 20)
     assert client.ask(b"SET", b"k", b"v") == b"OK"
@@ -63,6 +96,7 @@ def main():
         wait_until_ok(port)
         slow_and_quick(port, process)
         shutdown(port, process)
+        flood(folder)
 
 
 main()
