@@ -4,6 +4,7 @@
  * holds for each field. Versions decide what is latest, so records may arrive in any order. */
 #include "data/keyspace_private.h"
 #include "data/keyspace_replay.h"
+#include "data/keyspace_trim.h"
 
 #include <glib.h>
 
@@ -240,6 +241,17 @@ bool
 orr_keyspace_has_room(const OrrKeyspace *keyspace)
 {
     return orr_arena_has_room(keyspace->store.arena);
+}
+
+bool
+orr_keyspace_make_room(OrrKeyspace *keyspace)
+{
+    while (!orr_arena_has_room(keyspace->store.arena)) {
+        if (!orr_keyspace_free_garbage(keyspace, ORR_GARBAGE_PER_WRITE)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 OrrStatus

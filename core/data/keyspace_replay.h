@@ -7,5 +7,7 @@
 /* Applies the record, unless the keyspace has newer data. A hash whose newer fields survive a
  * delete does not remember that delete, because a move may bring older versions after it. */
 void orr_keyspace_replay(OrrKeyspace *keyspace, const OrrRecord *record);
+/* Frees removed entries until a record fits. Returns false if 16 GiB are still in use. */
+bool orr_keyspace_make_room(OrrKeyspace *keyspace);
 
 #endif

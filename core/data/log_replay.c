@@ -42,6 +42,12 @@ apply(OrrLogLoader *self, size_t at, OrrBytes payload)
     OrrRecord record;
 
     while (orr_record_next(&payload, &record) == ORR_OK) {
+        if (!orr_keyspace_make_room(self->keyspace)) {
+            g_snprintf(self->result.refused, sizeof self->result.refused,
+                       "%s.%u does not fit: a node holds at most 16 GiB of small entries",
+                       kind_name(self->file->kind), self->file->generation);
+            return ORR_MALFORMED;
+        }
         apply_record(self, &record);
     }
     return payload.size == 0 ? ORR_OK

@@ -1,6 +1,7 @@
 #include "data/replication_state.h"
 
 #include "base/like.h"
+#include "data/keyspace_replay.h"
 #include "data/keyspace_seed.h"
 
 #include <orrery/slots.h>
@@ -257,6 +258,11 @@ apply(OrrReplication *self, OrrKeyspace *keyspace, OrrBytes records)
             orr_record_set_slot(&record, self->config.settings.hash_slot_by);
             if (self->before_apply != NULL && keyspace == self->config.keyspace) {
                 self->before_apply(&record, self->config.sink.context);
+            }
+            if (!orr_keyspace_make_room(keyspace)) { /* The replica is out of memory. */
+                g_assertion_message(G_LOG_DOMAIN, __FILE__, __LINE__, G_STRFUNC,
+                                    "this replica holds 16 GiB of small entries and stops; "
+                                    "move slots to other shards");
             }
             (void)orr_keyspace_apply(keyspace, &record); /* stale or absent: as it should be */
         }

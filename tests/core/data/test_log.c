@@ -5,6 +5,7 @@
 #include <orrery/slots.h>
 
 #include "data/frame.h"
+#include "data/keyspace_private.h"
 
 #include <glib.h>
 #include <time.h>
@@ -595,6 +596,23 @@ test_a_removed_log_cannot_return(void)
     disk_free(&disk);
 }
 
+/* A node does not start with only a part of its keys. */
+static void
+test_files_that_do_not_fit_are_refused(void)
+{
+    Disk disk = {{{NULL}}};
+    OrrKeyspace *keyspace = orr_keyspace_new(3);
+    OrrLogRecovery recovery;
+
+    write_two_histories(&disk, true);
+    keyspace->store.arena->page_count = ORR_ARENA_PAGES_MAX;
+
+    T_EQ(recover(&disk, keyspace, &recovery), ORR_MALFORMED);
+    T_TRUE(strstr(recovery.refused, "does not fit") != NULL);
+    orr_keyspace_free(keyspace);
+    disk_free(&disk);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_removed_log_cannot_return),
     TEST(test_a_snapshot_leaves_the_log_dirty),
@@ -608,6 +626,7 @@ static const Test TESTS[] = {
     TEST(test_older_files_do_not_replace_a_damaged_copy),
     TEST(test_a_start_syncs_what_it_has_read),
     TEST(test_a_million_keys_come_back_in_time),
+    TEST(test_files_that_do_not_fit_are_refused),
 };
 
 T_MAIN("log", TESTS)

@@ -4,6 +4,10 @@
 
 #include "data/keyspace_private.h"
 
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #define MS ORR_NS_PER_MS
 #define SECOND ORR_NS_PER_S
 
@@ -183,6 +187,28 @@ test_replicate_is_answered_after_its_sync(void)
     box_free(box);
 }
 
+/* A replica that has no room for a write stops, and does not acknowledge it. */
+static void
+test_a_full_replica_stops(void)
+{
+    int status = -1;
+    pid_t child = fork();
+
+    if (child == 0) {
+        Box *box = boot_cluster(orr_settings_default());
+        OrrArena *arena = orr_node_keyspace(box->nodes[REPLICA].node)->store.arena;
+
+        arena->page_count = ORR_ARENA_PAGES_MAX;
+        (void)signal(SIGABRT, _exit);
+        (void)box_ask(box, PRIMARY, "SET {b}a 1");
+        box_run(box, 100 * MS);
+        _exit(0);
+    }
+
+    T_EQ(waitpid(child, &status, 0), child);
+    T_EQ(WEXITSTATUS(status), SIGABRT);
+}
+
 static void
 test_forget_waits_for_the_stored_copy(void)
 {
@@ -210,6 +236,7 @@ static const Test TESTS[] = {
     TEST(test_versions_go_on_after_a_snapshot),
     TEST(test_a_full_arena_refuses_writes),
     TEST(test_replicate_is_answered_after_its_sync),
+    TEST(test_a_full_replica_stops),
 };
 
 T_MAIN("durability", TESTS)
