@@ -229,6 +229,7 @@ static bool
 is_failed_target(const OrrNode *node, uint16_t slot, const OrrMember *target)
 {
     return target->state == ORR_MEMBER_FAILED && orr_open_find(node->moves, slot) == NULL &&
+           !orr_abandoned_has(node->moves, slot, &target->shard->id) &&
            !orr_node_may_lose_data(node) && !orr_imitates(&node->config.settings);
 }
 
