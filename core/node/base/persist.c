@@ -64,6 +64,13 @@ orr_persist_data(OrrPersist *persist, uint32_t from)
     OrrLogOwner owner = {.node = read_owner(persist).node, .from = from};
 
     set_owner(persist, &owner);
+    persist->data_op = orr_gate_next_op(persist->gate);
+}
+
+bool
+orr_persist_is_changing_data(const OrrPersist *persist)
+{
+    return persist->data_op != 0;
 }
 
 void
@@ -462,6 +469,8 @@ state_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrEf
 
         orr_trace_set_text(&trace, orr_bytes_of_string("state"));
         orr_effects_trace(out, &trace);
+    } else if (argument > persist->data_op) {
+        persist->data_op = 0;
     }
 }
 

@@ -99,6 +99,8 @@ OrrStatus orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t 
 void orr_persist_clear(OrrPersist *persist, uint32_t from);
 /* The node's data are in files of generations from `from` on. */
 void orr_persist_data(OrrPersist *persist, uint32_t from);
+/* True until the last orr_persist_data() is stored. */
+bool orr_persist_is_changing_data(const OrrPersist *persist);
 /* Each remembers a value; commit makes them durable. */
 void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count);
 void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);

@@ -58,6 +58,7 @@ struct OrrPersist {
      * order, and after one that failed all of its file fail, whatever waits for a later one may
      * rely on the earlier. */
     uint64_t writing_op;
+    uint64_t data_op;   /* Any write after this op stores the new TAG_DATA; 0: it is stored. */
     uint64_t config_op; /* the write of CONFIG that is under way, or 0 */
     /* The slots that the shard has owned since the stored CONFIG was made, and since the one
      * that is being written was made. STATE names their present owners. Otherwise, after a

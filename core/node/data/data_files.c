@@ -248,6 +248,20 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
     }
 }
 
+static void
+end_snapshot(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    if (status != ORR_OK || op != node->data.save.op) {
+        on_snapshot_stored(node, status, op, now, out);
+        return;
+    }
+    op = node->data.save.op = orr_gate_next_op(node->gate);
+    orr_log_end_snapshot(node->data.log, op, out);
+    (void)orr_gate_hold(node->gate, op, on_snapshot_stored, node, op);
+}
+
 /* Recovery skips all files before a whole snapshot. But only the log beside it has the era, and
  * the rest of the commands that the snapshot has seen in part. So that log is stored first. */
 static void
@@ -259,13 +273,13 @@ on_snapshot_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, O
         return; /* A newer snapshot has replaced this one. */
     }
     on_log_stored(node, status, op, now, out);
-    if (status != ORR_OK) {
-        on_snapshot_stored(node, status, op, now, out);
-        return;
+    /* The data of a new shard must not count while STATE names the old shard. After a restart
+     * the node would offer them as the newest data of the old one. */
+    if (status == ORR_OK && orr_persist_is_changing_data(node->persist)) {
+        (void)orr_persist_commit(node->persist, now, end_snapshot, node, op, out);
+    } else {
+        end_snapshot(node, status, op, now, out);
     }
-    op = node->data.save.op = orr_gate_next_op(node->gate);
-    orr_log_end_snapshot(node->data.log, op, out);
-    (void)orr_gate_hold(node->gate, op, on_snapshot_stored, node, op);
 }
 
 /* A new log waits for the end of a large value, because its snapshot would have to begin with

@@ -209,6 +209,38 @@ test_a_full_replica_stops(void)
     T_EQ(WEXITSTATUS(status), SIGABRT);
 }
 
+/* A replica that cannot store its change of shard restarts with the data of its old shard. */
+static void
+test_a_new_shard_is_stored_before_its_data(void)
+{
+    Box *box = boot_cluster(orr_settings_default());
+    OrrId id = box_view(box, OTHER).id;
+    char line[80] = "CLUSTER REPLICATE ";
+
+    orr_id_format(&id, line + strlen(line));
+    T_STR_EQ(box_ask(box, PRIMARY, "SET {b}a 1"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, OTHER, "MSET {c}a 1 {c}b 1"), "+OK\r\n");
+    box_run(box, 2 * SECOND);
+
+    for (size_t round = 1; round <= 2; round++) { /* The disk recovers only in the second. */
+        for (uint32_t generation = 1; generation < 500 * round; generation++) {
+            box_find_file(&box->nodes[REPLICA], ORR_FILE_STATE, generation, true)->failed =
+                true;
+        }
+        (void)box_command(box, REPLICA, line);
+        box_run(box, 3 * SECOND);
+        for (guint i = 0; i < box->nodes[REPLICA].files->len; i++) {
+            ((BoxFile *)g_ptr_array_index(box->nodes[REPLICA].files, i))->failed = false;
+        }
+        box_run(box, round == 2 ? 3 * SECOND : 0);
+        box_kill(box, REPLICA);
+        box_boot(box, REPLICA);
+        T_EQ(orr_keyspace_count(orr_node_keyspace(box->nodes[REPLICA].node)), round);
+        box_run(box, 5 * SECOND);
+    }
+    box_free(box);
+}
+
 static void
 test_forget_waits_for_the_stored_copy(void)
 {
@@ -237,6 +269,7 @@ static const Test TESTS[] = {
     TEST(test_a_full_arena_refuses_writes),
     TEST(test_replicate_is_answered_after_its_sync),
     TEST(test_a_full_replica_stops),
+    TEST(test_a_new_shard_is_stored_before_its_data),
 };
 
 T_MAIN("durability", TESTS)
