@@ -184,7 +184,6 @@ probe_in_turn(OrrDetector *detector, OrrTime now_ns, size_t *cursor, size_t want
 /* A primary must hear from a majority of the voters within N: from all where they are few,
  * else from 3 of 5 within 3 of 4 of N. Of very many a few more than half will do, the lease
  * being renewed by so many small steps: one in five may be dead and it still holds. */
-#define VOTERS_FEW 8u
 #define VOTERS_MANY 64u
 
 static size_t
@@ -201,7 +200,7 @@ voters_per_tick(const OrrDetector *detector)
     if (!orr_member_is_primary(members->self)) {
         return 0;
     }
-    return ((voters > VOTERS_FEW ? wanted : voters) + ticks - 1) / ticks;
+    return ((voters > ORR_VOTERS_ALL_PROBED ? wanted : voters) + ticks - 1) / ticks;
 }
 
 static void

@@ -61,5 +61,7 @@ void orr_slowness_forget(OrrProbe *probe, OrrTime now_ns);
 
 /* Ticks in a heartbeat: probes are spread over it. */
 #define ORR_TICKS 4
+/* A primary probes each of up to this many voters within a lease. */
+#define ORR_VOTERS_ALL_PROBED 8u
 
 #endif

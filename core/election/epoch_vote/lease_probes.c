@@ -8,6 +8,7 @@
 #define LEASE_HURRY 20 /* times in a heartbeat that a primary without a lease asks */
 #define ACCORD_AGAIN ORR_NS_PER_MS /* at least, after a refusal */
 #define LEASE_ASKED_MAX 16u        /* voters each time */
+#define LEASE_RESERVE 10           /* A primary hurries in this last part of its lease. */
 
 static void
 boot(void *owner, OrrTime now_ns)
@@ -168,10 +169,18 @@ ask_previous_voters(OrrLeases *leases, OrrTime now_ns, OrrTime old, OrrTime soon
     }
 }
 
+/* The detector asks only a part of many voters within a lease. That part has no majority if a
+ * third of them is down, so the primary must ask the others before its lease ends. */
 static bool
 is_content(OrrLeases *leases, OrrTime now_ns)
 {
-    return orr_lease_end(leases, now_ns) > now_ns && orr_lease_settled(leases) &&
+    const OrrContext *context = leases->context;
+    bool asks_all = orr_members_voters(context->members) <= ORR_VOTERS_ALL_PROBED;
+    OrrTime reserve_ns = asks_all ? 0
+                                  : MAX(context->lease_length.own_ns / LEASE_RESERVE,
+                                        2 * orr_heartbeat_ns(context) / ORR_TICKS);
+
+    return orr_lease_end(leases, now_ns) > now_ns + reserve_ns && orr_lease_settled(leases) &&
            leases->accord_since == 0;
 }
 
