@@ -20,7 +20,8 @@
 static uint32_t
 seats_max(const OrrMembers *members)
 {
-    uint32_t most = members->settings->max_voters & ~1u;
+    uint32_t most =
+        (members->max_seats != 0 ? members->max_seats : members->settings->max_voters) & ~1u;
 
     return most == 0 ? ORR_SHARDS_MAX : most;
 }

@@ -324,6 +324,9 @@ typedef struct OrrMembers {
     uint16_t bucket_counts[ORR_MEMBER_BUCKETS];
     /* A node's kind of coordination names the voters. Members and slots do not change them. */
     bool voters_named;
+    /* This limit replaces settings.max_voters, unless it is 0. Set it before any shard votes.
+     */
+    uint32_t max_seats;
 } OrrMembers;
 
 /* Creates a table that contains only this node, as a member of `shard`. The caller frees it.

@@ -293,12 +293,13 @@ orr_persist_claims(OrrPersist *persist, const OrrMembers *members)
 }
 
 void
-orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new)
+orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new, uint32_t max_seats)
 {
-    uint8_t text[5];
+    uint8_t text[9];
 
     orr_store_u32(text, count);
     text[4] = is_new;
+    orr_store_u32(text + 5, max_seats);
     set(persist->state, TAG_VOTERS, text, sizeof text);
 }
 

@@ -55,13 +55,14 @@ typedef struct OrrSavedState {
     OrrShardRecord shard_record; /* of its own shard, as it last knew */
     OrrBytes slots;              /* facts: the shard's slots, and those it lost lately; lent */
     bool moves_found;
-    OrrBytes moves;    /* its slots that are on the move: move.h; lent */
-    OrrBytes others;   /* facts out of CONFIG; lent */
-    OrrBytes promises; /* ids of candidates that have its promise; lent */
-    OrrBytes electors; /* ids of those who elected it, and may not know; lent */
-    OrrBytes claims;   /* facts: who became primary of other shards lately; lent */
-    uint32_t voters;   /* the most voters it knew at once; 0: not said */
-    bool new_voter;    /* its own vote was a fresh one: members.h */
+    OrrBytes moves;     /* its slots that are on the move: move.h; lent */
+    OrrBytes others;    /* facts out of CONFIG; lent */
+    OrrBytes promises;  /* ids of candidates that have its promise; lent */
+    OrrBytes electors;  /* ids of those who elected it, and may not know; lent */
+    OrrBytes claims;    /* facts: who became primary of other shards lately; lent */
+    uint32_t voters;    /* the most voters it knew at once; 0: not said */
+    bool new_voter;     /* its own vote was a fresh one: members.h */
+    uint32_t max_seats; /* It last ran `epoch-vote` with this `max-voters`; 0: not said. */
     uint8_t settings; /* These bits belong to other_settings.c. Earlier releases stored none. */
     OrrBytes departed;     /* ids of voters that have gone: members_voters.c; lent */
     OrrBytes forgotten;    /* facts: who had been forgotten then; lent */
@@ -138,7 +139,7 @@ void orr_persist_electors(OrrPersist *persist, const OrrId *voters, size_t count
 void orr_persist_claims(OrrPersist *persist, const OrrMembers *members);
 /* How many voters there are: fewer that it knows after a restart are no majority. And whether
  * those before may not know of its own vote. */
-void orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new);
+void orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new, uint32_t max_seats);
 /* Voters that have gone, until that is settled, and who is forgotten: whoever knew that does
  * not come back as one who does not. */
 void orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns);

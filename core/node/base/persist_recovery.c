@@ -70,6 +70,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     if (!voters.failed) {
         saved->voters = orr_take_u32(&voters);
         saved->new_voter = orr_take_u8(&voters) != 0;
+        saved->max_seats = orr_take_u32(&voters);
     }
     saved->lease_length = orr_take_u64(&length);
     saved->host_ahead_ms = (int64_t)orr_take_u64(&host_ahead);

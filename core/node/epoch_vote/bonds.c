@@ -78,6 +78,18 @@ forget_promises(OrrNode *node, OrrEffects *out)
     }
 }
 
+static void
+put_voters(OrrNode *node, uint32_t count)
+{
+    const OrrSettings *settings = &node->config.settings;
+    uint32_t max_seats = settings->max_voters != 0 ? settings->max_voters : ORR_SHARDS_MAX;
+
+    if (settings->coordination == ORR_COORDINATION_RAFT) {
+        max_seats = node->context.members->max_seats;
+    }
+    orr_persist_voters(node->persist, count, bonds_of(node)->new_voter_saved, max_seats);
+}
+
 void
 orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
 {
@@ -93,6 +105,9 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
     bonds_of(node)->forgotten_saved = members->count - members->counting;
     bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
     bonds_of(node)->new_voter_saved = saved->new_voter;
+    if (saved->voters > 0) {
+        put_voters(node, saved->voters); /* The node may have started with another limit. */
+    }
     node->role.electors_saved = saved->electors.size / sizeof(OrrId);
     orr_election_resume(node->election, node->now.mono_ns, candidates,
                         saved->promises.size / sizeof(OrrId), electors,
@@ -155,7 +170,7 @@ end_voters_change(OrrNode *node, OrrEffects *out)
         members->voters_once = 0;
         members->voters_change++;
         node->saved.voters = orr_members_could_vote(members);
-        orr_persist_voters(node->persist, node->saved.voters, bonds_of(node)->new_voter_saved);
+        put_voters(node, node->saved.voters);
         orr_node_end_voters_change(node);
         bonds_of(node)->stores_setting = true;
         (void)orr_persist_commit(node->persist, node->now, on_setting_stored, node, 0, out);
@@ -190,7 +205,7 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
     if (counts || is_new != bonds_of(node)->new_voter_saved) {
         node->saved.voters = counts ? voters : node->saved.voters;
         bonds_of(node)->new_voter_saved = is_new;
-        orr_persist_voters(node->persist, node->saved.voters, is_new);
+        put_voters(node, node->saved.voters);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }

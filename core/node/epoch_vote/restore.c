@@ -88,6 +88,11 @@ orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved)
     OrrContext *context = &node->context;
     const OrrShard *own = orr_node_self(node)->shard;
 
+    /* A new `max-voters` is meant for the log. Until then all nodes must seat the same shards.
+     */
+    if (context->settings->coordination == ORR_COORDINATION_RAFT) {
+        context->members->max_seats = saved->max_seats;
+    }
     context->current_epoch = saved->current_epoch;
     orr_election_restore(node->election, saved->vote.epoch, &saved->vote.candidate);
     orr_members_note_voter(context->members, context->members->self,
