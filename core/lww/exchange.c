@@ -283,6 +283,22 @@ orr_lww_items(OrrLww *lww, OrrBytes key, OrrLwwItemFunc visit, void *context)
     orr_lww_walk_key(lww, key, visit_item, &(Visitor){visit, context});
 }
 
+static void
+visit_outcome(OrrLww *self, const Item *item, void *context)
+{
+    Item deleted = {.name = item->name,
+                    .value.write = {.stamp = self->clock.last, .kind = ORR_WRITE_DELETE}};
+
+    visit_item(self, orr_lww_is_purged(self, &item->name, &item->value) ? &deleted : item,
+               context);
+}
+
+void
+orr_lww_all_items(OrrLww *lww, OrrLwwItemFunc visit, void *context)
+{
+    orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_outcome, &(Visitor){visit, context});
+}
+
 /* This member may have the last copy of a write whose author has left before it. A peer that
  * has the write may have been forgotten, too, so all must have it. An author lists its own. */
 static bool
@@ -312,14 +328,12 @@ static void
 visit_unshared(OrrLww *self, const Item *item, void *context)
 {
     if (orr_lww_is_unlinking(self) && orr_lww_is_purged(self, &item->name, &item->value)) {
-        OrrWrite pending = {.stamp = self->clock.last, .kind = ORR_WRITE_DELETE};
-
-        visit_item(self, &(Item){.name = item->name, .value.write = pending}, context);
+        visit_outcome(self, item, context);
         return;
     }
     for (size_t i = 0; i < lww_part_count(&item->value); i++) {
         if (is_unshared(self, lww_part(&item->value, i))) {
-            visit_item(self, item, context);
+            visit_outcome(self, item, context);
             return;
         }
     }
@@ -349,7 +363,7 @@ visit_lost(OrrLww *self, const Item *item, void *context)
         if (!orr_marks_have(with->has, stamp) &&
             (with->had == NULL || orr_id_equal(&stamp->node, with->member) ||
              orr_marks_have(with->had, stamp))) {
-            visit_item(self, item, &with->visitor);
+            visit_outcome(self, item, &with->visitor);
             return;
         }
     }

@@ -109,6 +109,8 @@ bool orr_lww_take_sync_request(OrrLww *lww);
 
 /* A member that the others have forgotten */
 
+/* Visits all items. Here and below, an item that a purge has yet to remove is a delete. */
+void orr_lww_all_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 /* Visits the items with a write that some peer that stays may not have stored. */
 void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 /* Visits the items with a write that the member should have, and that its token lacks. */

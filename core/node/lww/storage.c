@@ -392,7 +392,7 @@ orr_era_list_missing(OrrNode *node, const OrrId *member, const OrrMove *summary,
     }
     if (member == NULL || (!is_comparable && !node->leaving.has_summary)) {
         node->leaving.has_listed_all = true;
-        orr_lww_slot_items(node->lww.machine, 0, ORR_KEYSPACE_SLOTS - 1, list_item, node);
+        orr_lww_all_items(node->lww.machine, list_item, node);
     } else if (is_comparable) {
         orr_lww_items_lost_by(node->lww.machine, member, summary->body, list_item, node);
     }

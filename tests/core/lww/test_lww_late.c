@@ -271,6 +271,10 @@ test_pending_deletes_are_unshared(void)
 
     orr_lww_unshared_items(lww, count_delete, &deletes);
     T_EQ(deletes, 5);
+    orr_lww_items_lost_by(lww, &ORR_ID_NONE, ORR_BYTES_EMPTY, count_delete, &deletes);
+    T_EQ(deletes, 10);
+    orr_lww_all_items(lww, count_delete, &deletes);
+    T_EQ(deletes, 15);
     rig_clear(&rig);
 }
 
