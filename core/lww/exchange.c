@@ -202,16 +202,18 @@ orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
 }
 
 bool
-orr_lww_export_has_fields(OrrLww *lww, OrrBytes items)
+orr_lww_export_has_fields(OrrLww *lww, OrrBytes items, bool or_deletes)
 {
     OrrLwwReader reader = {.rest = items};
 
     orr_get_marks(&reader, lww->read[0]);
     while (reader.rest.size > 0 && !reader.failed) {
-        if (orr_get_name(&reader).is_field) {
+        bool is_field = orr_get_name(&reader).is_field;
+        OrrVersioned value = orr_get_versioned(&reader, lww->shares.received);
+
+        if (is_field && !reader.failed && (or_deletes || lww_has_value(&value))) {
             return true;
         }
-        (void)orr_get_versioned(&reader, lww->shares.received);
     }
     return false;
 }

@@ -59,8 +59,8 @@ void orr_lww_end_part(OrrLww *lww, OrrBytes key);
  * been here since `since_ns`. Otherwise it asks for a comparison (ORR_AGAIN), or the peer is
  * out of reach (ORR_REFUSED). If `from` is no peer, all peers count. */
 OrrStatus orr_lww_fetch_rest(OrrLww *lww, const OrrId *from, OrrTime since_ns);
-/* True if a result of orr_lww_export() has a field, or the delete of one. */
-bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
+/* True if a result of orr_lww_export() has a field. A deleted one counts if `or_deletes`. */
+bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items, bool or_deletes);
 
 /* For a checker: the function is called with the context of orr_lww_watch() after each new
  * entry of the list of conflicts. One step can add more entries than the list keeps. */

@@ -100,6 +100,7 @@ core_tests = {
   'node/lww': [
     'lww_node',
     'lww_cache',
+    'lww_fetch',
     'lww_change',
     'lww_empty_primary',
     'lww_clocks',

@@ -30,8 +30,9 @@ typedef struct Part {
     OrrTime began_at; /* The first field arrived then. */
     OrrId mate;       /* It is none after a restart. */
     Stage stage;
-    bool is_last; /* the mate has evicted the hash, too */
-    OrrBytes key; /* its bytes follow, with their size before them */
+    unsigned retries; /* So often the node has turned to the next mate. */
+    bool is_last;     /* the mate has evicted the hash, too */
+    OrrBytes key;     /* its bytes follow, with their size before them */
 } Part;
 
 /* Room */
@@ -252,10 +253,25 @@ postpone_part(OrrNode *node, Part *part)
     g_queue_push_tail_link(due, &part->link);
 }
 
+/* A mate that has not answered may lack the rest itself, so all members count then. */
 static OrrStatus
 fetch_rest(OrrNode *node, const Part *part)
 {
-    return orr_lww_fetch_rest(node->lww.machine, &part->mate, part->began_at);
+    OrrId from = part->stage == STAGE_ASKED ? ORR_ID_NONE : part->mate;
+
+    return orr_lww_fetch_rest(node->lww.machine, &from, part->began_at);
+}
+
+static void
+ask_next_mate(OrrNode *node, Part *part)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    if (mates->len > 0) {
+        part->mate = g_array_index(mates, OrrLwwMate, part->retries++ % mates->len).id;
+        part->stage = STAGE_ASKED;
+        ask_for_rest(node, part);
+    }
 }
 
 static bool
@@ -266,8 +282,8 @@ find_hash(const OrrNode *node, const Part *part, OrrValue *hash)
            hash->type == ORR_KEY_HASH;
 }
 
-/* A hash that the policy never evicts counts as a new one if the mate does not answer. If it is
- * large, or the node has restarted, it stays hidden until a comparison has completed it. */
+/* In a cache, a hash that the policy never evicts counts as a new one if its sender does not
+ * answer. Any other part that must stay is hidden until a mate or a comparison completes it. */
 static void
 evict_part(OrrNode *node, Part *part)
 {
@@ -280,7 +296,13 @@ evict_part(OrrNode *node, Part *part)
                (part->is_last || evicts_all_keys(node) || hash.expire_ms != ORR_EXPIRE_NEVER)) {
         ends = orr_node_lww_evict(node, part->key);
     } else {
-        ends = part->stage == STAGE_ASKED || fetch_rest(node, part) == ORR_OK;
+        bool is_new = is_cache(node) && part->stage == STAGE_ASKED && part->retries == 0;
+        OrrStatus status = is_new ? ORR_OK : fetch_rest(node, part);
+
+        ends = status == ORR_OK;
+        if (status == ORR_REFUSED && part->due_at <= node->now.mono_ns) {
+            ask_next_mate(node, part);
+        }
     }
     if (ends) {
         end_part(node, part);
@@ -312,9 +334,10 @@ orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions)
         return;
     }
     part->stage = versions.size == 0 ? STAGE_GIVEN_UP : STAGE_ASKED;
-    part->is_last = versions.size > 0 && !orr_lww_export_has_fields(machine, versions);
+    part->is_last = versions.size > 0 && part->retries == 0 &&
+                    !orr_lww_export_has_fields(machine, versions, true);
     if (orr_lww_absorb(machine, orr_node_lww_now(node), NULL, versions) == ORR_OK &&
-        !part->is_last) {
+        orr_lww_export_has_fields(machine, versions, false)) {
         end_part(node, part);
     } else {
         evict_part(node, part);

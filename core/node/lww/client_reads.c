@@ -4,7 +4,8 @@
  * Levels. The node asks all mates for their versions of the keys, and merges the answers into
  * its own data. A mate sends only its token if the versions are too large, or if the command
  * names no key, or if the node may lack deletes that the mate has dropped. The node then waits
- * for all writes in that token.
+ * for all writes in that token. It also waits if the mate leaves out a hash of which it has
+ * only a part.
  *
  *     LWW_READ       index: client, epoch: round, body: (size u32, key) ...
  *     LWW_VERSIONS   the same,                    body: (size u32, token), (size u32, versions)
@@ -307,6 +308,8 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     OrrReader keys = {question->body, false};
     bool for_read = (question->flags & FOR_WRITE) == 0 && question->index != ORR_LWW_FOR_PART;
     bool whole = keys.rest.size > 0 && !(for_read && may_lack_dropped(node, &peer->id));
+    bool one_field = (question->flags & ORR_LWW_ONE_FIELD) != 0;
+    bool omits_part = false;
     size_t token_end;
 
     if ((node->lww.inside->flags_told & ORR_ERA_FILLING) != 0) {
@@ -321,15 +324,21 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     token_end = body->len;
     while (whole && keys.rest.size > 0) {
         OrrBytes key = orr_take_sized(&keys);
-        OrrBytes versions =
-            (question->flags & ORR_LWW_ONE_FIELD) != 0
-                ? orr_lww_export_field(node->lww.machine, key, orr_take_sized(&keys))
-                : orr_lww_export(node->lww.machine, key);
+        OrrBytes versions;
+
+        if (!one_field && orr_lww_cache_is_part(node, key)) {
+            omits_part = true;
+            whole = !keys.failed;
+            continue;
+        }
+        versions = one_field
+                       ? orr_lww_export_field(node->lww.machine, key, orr_take_sized(&keys))
+                       : orr_lww_export(node->lww.machine, key);
 
         whole = !keys.failed && orr_reads_put_sized(body, versions);
         answer.flags = (uint8_t)(whole ? 0 : TOO_LARGE);
     }
-    answer.flags |= (uint8_t)(whole ? 0 : ONLY_TOKEN);
+    answer.flags |= (uint8_t)(whole && !(for_read && omits_part) ? 0 : ONLY_TOKEN);
     answer.body = orr_bytes(body->data, whole ? body->len : token_end);
     orr_node_lww_send(node, &peer->id, ORR_MESSAGE_LWW_VERSIONS, answer);
 }
@@ -383,7 +392,7 @@ on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
     if (reads->asked != NULL) {
         g_byte_array_append(reads->fetched, reader.rest.data, (guint)reader.rest.size);
     } else {
-        merged = merged && absorb(node, reads, &peer->id, reader.rest);
+        merged &= absorb(node, reads, &peer->id, reader.rest);
     }
     reads->was_too_large |= (answer->flags & TOO_LARGE) != 0;
     join(machine, merged ? reads->seen : reads->missing, token);

@@ -1,0 +1,135 @@
+/* A member of lww fetches keys that it has evicted, and shows all of a hash or nothing. */
+#include "lww_box.h"
+
+static void
+evict(Box *box, size_t index, const char *key)
+{
+    T_EQ(orr_lww_evict(orr_node_lww(box->nodes[index].node), orr_bytes_of_string(key)), ORR_OK);
+}
+
+/* As say(), but it waits for the first reply after `prefix`. */
+static const char *
+await(Box *box, size_t index, const char *commands, const char *prefix)
+{
+    (void)say(box, index, "%s", commands);
+    for (int i = 0; i < 1000 && strcmp(heard(box), prefix) == 0; i++) {
+        box_run(box, 10 * MS);
+    }
+    return heard(box);
+}
+
+/* Node 0 has evicted the hash h. It gets only the third field before node 1 falls silent. */
+static Box *
+boot_with_a_part(OrrEviction policy, bool has_other_copy)
+{
+    OrrSettings settings = lww_settings();
+    OrrVersioned field;
+    Box *box;
+
+    settings.maxmemory = 64u << 20;
+    settings.maxmemory_policy = policy;
+    box = boot(1, settings);
+    (void)say(box, 1, "HSET h a 1 b 2 gone 0;EXPIRE h 900");
+    box_run(box, 4 * SECOND);
+    evict(box, 0, "h");
+    (void)box_command(box, 1, "HDEL h gone\nHSET h c 3");
+    for (size_t i = 0; i < 3; i += 2) {
+        while (orr_lww_get_field(orr_node_lww(box->nodes[i].node), orr_bytes_of_string("h"),
+                                 orr_bytes_of_string("c"), &field) != ORR_OK) {
+            box_run(box, MS / 100);
+        }
+        box_cut(box, i, 1, true);
+    }
+    while (!has_other_copy && orr_lww_evict(orr_node_lww(box->nodes[2].node),
+                                            orr_bytes_of_string("h")) != ORR_OK) {
+        box_run(box, MS);
+    }
+    return box;
+}
+
+/* The question for the rest gets no answer. The member hides its part if it may not evict it.
+ */
+static void
+test_a_part_stays_hidden_without_an_answer(void)
+{
+    for (int evicts = 0; evicts < 2; evicts++) {
+        Box *box =
+            boot_with_a_part(evicts ? ORR_EVICTION_VOLATILE_LRU : ORR_EVICTION_NONE, false);
+
+        box_run(box, 5 * SECOND);
+        T_HAS(await(box, 0, "HLEN h", ""), evicts ? "0" : "-TRYAGAIN");
+        heal(box);
+
+        T_STR_EQ(await(box, 0, "HLEN h", ""), "3");
+        box_free(box);
+    }
+}
+
+/* A third member has the whole hash, so nobody waits for the silent sender. */
+static void
+test_another_member_completes_a_part(void)
+{
+    for (int restarts = 0; restarts < 2; restarts++) {
+        Box *box = boot_with_a_part(ORR_EVICTION_NONE, true);
+
+        if (restarts) {
+            box_run(box, 100 * MS);
+            restart(box, 0);
+        }
+        box_run(box, 6 * SECOND);
+
+        T_STR_EQ(await(box, 0, "HLEN h", ""), "3");
+        box_free(box);
+    }
+}
+
+/* DEL and FLUSHALL of a part take the whole hash, and a new hash of that name is no part. */
+static void
+test_a_part_can_be_deleted(void)
+{
+    for (int flushes = 0; flushes < 2; flushes++) {
+        Box *box = boot_with_a_part(ORR_EVICTION_NONE, true);
+
+        (void)await(box, 0, flushes ? "FLUSHALL" : "DEL h", "");
+        box_run(box, 3 * SECOND);
+        T_STR_EQ(await(box, 0, "HSET h new 1", ""), "1");
+        restart(box, 0);
+        T_STR_EQ(say(box, 0, "HKEYS h"), "new");
+        heal(box);
+
+        T_EVERYWHERE(box, "HKEYS h", "new");
+        box_free(box);
+    }
+}
+
+/* Neither a write nor a read with a level takes the part of another member for the hash. */
+static void
+test_a_command_fetches_no_part(void)
+{
+    for (int writes = 0; writes < 2; writes++) {
+        Box *box = boot_with_a_part(ORR_EVICTION_NONE, false);
+
+        if (writes) {
+            T_HAS(await(box, 2, "RENAME h {h}2", ""), "-");
+        } else {
+            T_STR_EQ(await(box, 2, "LWW READ MAJORITY;HLEN h", "OK"), "OK 0");
+        }
+        heal(box);
+
+        T_STR_EQ(say(box, 1, "HLEN h;HLEN {h}2"), "3 0");
+        box_free(box);
+    }
+}
+
+static const Test TESTS[] = {
+    TEST(test_a_part_stays_hidden_without_an_answer),
+    TEST(test_another_member_completes_a_part),
+    TEST(test_a_part_can_be_deleted),
+    TEST(test_a_command_fetches_no_part),
+};
+
+int
+main(void)
+{
+    return t_main("fetching evicted keys under lww", TESTS, G_N_ELEMENTS(TESTS));
+}
