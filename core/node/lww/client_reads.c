@@ -578,7 +578,8 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
         orr_node_group_begin(node);
         (void)absorb(node, reads, NULL, orr_array_bytes(reads->fetched));
         orr_node_group_end(node, node->out);
-        if (evicted.needs_them && reads->missing->len > 0) {
+        if ((evicted.needs_them && reads->missing->len > 0) ||
+            (evicted.is_cut && reads->answered->len > 0)) {
             error = "ERR this member has evicted the key, and cannot fetch more than 2 MiB: "
                     "write it at another member, or delete it";
         }

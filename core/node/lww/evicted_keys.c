@@ -35,18 +35,33 @@ overwrites(const OrrCommand *command, const OrrBytes *args, size_t count)
            strcmp(command->name, "mset") == 0;
 }
 
-static void
+static bool
 add_absent(OrrEvicted *evicted, OrrBytes name)
 {
     if (evicted->absent == NULL) {
         evicted->absent = g_byte_array_new();
     }
-    (void)orr_reads_put_sized(evicted->absent, name);
+    return orr_reads_put_sized(evicted->absent, name);
+}
+
+/* `asked` is the set of the keys in the question, or NULL for a single command. */
+static bool
+add_once(OrrEvicted *evicted, GHashTable *asked, OrrBytes key)
+{
+    g_autoptr(GBytes) name = asked != NULL ? g_bytes_new_static(key.data, key.size) : NULL;
+
+    if (asked != NULL && g_hash_table_contains(asked, name)) {
+        return true;
+    }
+    if (!add_absent(evicted, key)) {
+        return false;
+    }
+    return asked == NULL || g_hash_table_add(asked, g_steal_pointer(&name));
 }
 
 static void
 check_keys(const OrrNode *node, const OrrCommand *command, const OrrBytes *args, size_t count,
-           OrrEvicted *evicted)
+           GHashTable *asked, OrrEvicted *evicted)
 {
     bool deletes = strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
     bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
@@ -63,7 +78,7 @@ check_keys(const OrrNode *node, const OrrCommand *command, const OrrBytes *args,
         evicted->has_part |= !deletes && orr_lww_cache_is_part(node, key);
         if (writes && orr_keyspace_get(node->keyspace, orr_slot_of_key(key), key, ORR_ANY_TIME,
                                        &value) != ORR_OK) {
-            add_absent(evicted, key);
+            evicted->is_cut |= !add_once(evicted, asked, key) && !deletes;
             evicted->needs_them |= !deletes;
         }
     }
@@ -86,8 +101,8 @@ check_spread_fields(const OrrNode *node, const OrrCommandContext *context, OrrEv
         if (orr_keyspace_get_field(node->keyspace, orr_slot_of_key(context->args[i]),
                                    context->args[1], context->args[i], ORR_ANY_TIME,
                                    &value) != ORR_OK) {
-            add_absent(evicted, context->args[1]);
-            add_absent(evicted, context->args[i]);
+            (void)add_absent(evicted, context->args[1]);
+            (void)add_absent(evicted, context->args[i]);
         }
     }
 }
@@ -108,13 +123,17 @@ orr_evicted_find(const OrrNode *node, const OrrCommandContext *context)
     if (spread && command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0) {
         check_spread_fields(node, context, &evicted);
     } else if (!orr_transaction_is_open(client)) {
-        check_keys(node, command, context->args, context->arg_count, &evicted);
+        check_keys(node, command, context->args, context->arg_count, NULL, &evicted);
     } else if (orr_transaction_is_exec(command)) {
+        g_autoptr(GHashTable) asked = g_hash_table_new_full(
+            g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
+
         for (guint i = 0; i < client->transaction->queue->len; i++) {
             const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
 
             if (!spread || queued->command->field == 0) {
-                check_keys(node, queued->command, queued->args, queued->arg_count, &evicted);
+                check_keys(node, queued->command, queued->args, queued->arg_count, asked,
+                           &evicted);
             }
         }
     }

@@ -9,6 +9,7 @@ typedef struct OrrEvicted {
     GByteArray *absent; /* the question for the keys that are written and not here; or NULL */
     bool one_field;
     bool needs_them; /* some command is no delete */
+    bool is_cut;     /* The question has no room for a key that such a command needs. */
     bool has_part;
 } OrrEvicted;
 

@@ -121,11 +121,50 @@ test_a_command_fetches_no_part(void)
     }
 }
 
+/* Sends the text on the last connection to node 0, and frees it. */
+static void
+go_on(Box *box, char *text)
+{
+    OrrEvent event = {
+        .type = ORR_EVENT_REQUEST,
+        .request = {.client = box->next_client, .bytes = orr_bytes_of_string(text)}};
+
+    g_string_truncate(box->reply, 0);
+    T_EQ(box_event(box, 0, &event), ORR_OK);
+    g_free(text);
+}
+
+/* A transaction fetches each key once. It is refused if the names do not fit in one question.
+ */
+static void
+test_a_transaction_fetches_all_keys_or_fails(void)
+{
+    for (int differ = 0; differ < 2; differ++) {
+        Box *box = boot(1, lww_settings());
+        g_autofree char *key = g_strdup_printf("{k}%030000d", 999);
+
+        T_STR_EQ(say(box, 1, "SET %s old", key), "OK");
+        box_run(box, 4 * SECOND);
+        evict(box, 0, key);
+        (void)say(box, 0, "MULTI");
+        for (int i = 0; i < 75; i++) {
+            go_on(box, g_strdup_printf("INCR {k}%030000d\n", i * differ));
+        }
+        go_on(box, g_strdup_printf("SETNX %s new\nEXEC\n", key));
+        box_run(box, SECOND);
+
+        T_HAS(heard(box), differ ? "cannot fetch" : "75 0");
+        T_STR_EQ(say(box, 1, "GET %s", key), "old");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_a_part_stays_hidden_without_an_answer),
     TEST(test_another_member_completes_a_part),
     TEST(test_a_part_can_be_deleted),
     TEST(test_a_command_fetches_no_part),
+    TEST(test_a_transaction_fetches_all_keys_or_fails),
 };
 
 int
