@@ -42,6 +42,10 @@ void orr_members_uncount(OrrMembers *members, OrrMember *member);
 /* members_seats.c */
 /* The shard owns slots and has a primary, or not: seats go to others by that. */
 void orr_members_set_can_vote(OrrMembers *members, OrrShard *shard, bool can_vote);
+#define ORR_SEATS_IMPLIED 64u /* A pulse leaves this limit out. */
+uint32_t orr_members_max_seats(const OrrMembers *members);
+/* True if that limit would give other voters. At least `shards` shards can vote. */
+bool orr_members_seats_differ(const OrrMembers *members, uint32_t max_voters, uint32_t shards);
 
 /* members_voters.c */
 /* From now on these members vote, whatever the setting, the members and the slots say. If

@@ -18,12 +18,28 @@
 
 /* Even: two majorities of seats of which one has changed hands still have a voter in common. */
 static uint32_t
-seats_max(const OrrMembers *members)
+seats_of(uint32_t max_voters)
 {
-    uint32_t most =
-        (members->max_seats != 0 ? members->max_seats : members->settings->max_voters) & ~1u;
+    uint32_t most = max_voters & ~1u;
 
-    return most == 0 ? ORR_SHARDS_MAX : most;
+    return most == 0 ? ORR_SHARDS_MAX : MIN(most, ORR_SHARDS_MAX);
+}
+
+uint32_t
+orr_members_max_seats(const OrrMembers *members)
+{
+    return seats_of(members->max_seats != 0 ? members->max_seats
+                                            : members->settings->max_voters);
+}
+
+bool
+orr_members_seats_differ(const OrrMembers *members, uint32_t max_voters, uint32_t shards)
+{
+    uint32_t own = orr_members_max_seats(members);
+    uint32_t other = seats_of(max_voters);
+
+    return !orr_members_vote_in_person(members) && own != other &&
+           MAX(shards, members->can_vote) > MIN(own, other);
 }
 
 static bool
@@ -69,7 +85,7 @@ take_seat(OrrMembers *members, OrrShard *shard)
 {
     OrrSeat seat = {.rank = orr_hash_of_id(&shard->id), .shard = shard};
 
-    if (members->seat_count == seats_max(members)) {
+    if (members->seat_count == orr_members_max_seats(members)) {
         const OrrSeat *last = &members->seats[members->seat_count - 1];
 
         if (comes_before(last, &seat)) {
@@ -192,7 +208,7 @@ orr_members_majority_now(const OrrMembers *members)
     uint32_t voters = could;
 
     if (!orr_members_vote_in_person(members)) {
-        voters = MIN(could, seats_max(members));
+        voters = MIN(could, orr_members_max_seats(members));
     }
     return voters / 2 + 1 + MIN(could - known, could - voters);
 }

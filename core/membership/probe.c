@@ -3,6 +3,7 @@
 
 #include "membership/coverage.h"
 #include "membership/lease_length.h"
+#include "membership/members.h"
 #include "membership/staleness.h"
 #include "membership/tell.h"
 #include "wire/contact.h"
@@ -33,6 +34,10 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->voters_state = context->has_new_voters                    ? ORR_VOTERS_ON_TRIAL
                           : orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED
                                                                      : ORR_VOTERS_CHANGING;
+    if (!orr_members_vote_in_person(context->members) &&
+        orr_members_max_seats(context->members) != ORR_SEATS_IMPLIED) {
+        pulse->max_seats = (uint16_t)orr_members_max_seats(context->members);
+    }
     pulse->cluster_ms = context->cluster_ms;
     pulse->plan_stamp = context->plan_stamp;
     pulse->more_flags |=

@@ -184,6 +184,7 @@ sim_draw_targets(SimDraw *self)
     choose_unique_nodes(self);
     sim_templates_set(lists, "first-voters", all_vote ? "all" : "primaries");
     sim_templates_set(lists, "other-voters", all_vote ? "primaries" : "all");
+    sim_templates_add(lists, "first-max-voters", "%u", cluster->settings.max_voters);
     sim_templates_set(lists, "first-fsync", FSYNCS[cluster->settings.appendfsync]);
     for (unsigned i = 0; i < count; i++) {
         sim_templates_add(lists, "any-primary", "primary of shard %s", cluster->shards[i].name);

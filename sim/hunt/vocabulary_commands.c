@@ -311,12 +311,17 @@ static const SimHuntRow switches[] = {
 
 #define VOTERS_FIXED (HUNT_RAFT | HUNT_LOWEST_ID | HUNT_OLD_NODES)
 
-/* Operators begin to change `voters`, and take the change back when the faults are over. */
+/* Operators begin to change the voters, and take the change back when the faults are over. */
 static const SimHuntRow voter_changes[] = {
     {8,
      "restart {{node}|{primary}|{members}|replicas|primaries|any} with "
      "voters={{other-voters}|{other-voters}|{first-voters}}",
      HUNT_REPLICAS, VOTERS_FIXED, HUNT_FEW_VOTERS, "restart any with voters={first-voters}"},
+    {3,
+     "restart {{node}|{primary}|{members}|replicas|primaries|any} with "
+     "max-voters={2|2|4|0|{first-max-voters}}",
+     HUNT_REPLICAS, VOTERS_FIXED | HUNT_ALL_VOTE, HUNT_FEW_VOTERS,
+     "restart any with max-voters={first-max-voters}"},
     {0},
 };
 

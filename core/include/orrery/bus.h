@@ -379,6 +379,7 @@ typedef struct OrrPulse {
     int64_t clock_stepped_ms;
     /* Optional field of a PING: the receiver stores `current_epoch` before it answers. */
     uint8_t reserves_epoch;
+    uint16_t max_seats; /* Optional field: at most so many shards vote; 0 stands for 64. */
 } OrrPulse;
 
 typedef enum OrrRefusal {

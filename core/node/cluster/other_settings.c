@@ -1,5 +1,6 @@
 #include "node/cluster/other_settings.h"
 
+#include "membership/members.h"
 #include "node/internal.h"
 
 /* The first probe after a start lacks the settings, so only the second answer confirms them. */
@@ -11,6 +12,7 @@ enum {
     ALL_VOTE = 1u << 1,
     HAS_OTHER_VOTERS = 1u << 2,
     HAS_UNLIKE_MEMBER = 1u << 3,
+    HAS_NEW_MAX_VOTERS = 1u << 4,
 };
 
 static unsigned
@@ -51,6 +53,9 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     node->saved.settings = saved->settings;
     if (saved->settings == 0 || has_log) {
         orr_node_end_voters_change(node);
+    } else if (saved->max_seats != 0 &&
+               orr_members_seats_differ(members, saved->max_seats, saved->voters)) {
+        set_bits(node, 0, HAS_NEW_MAX_VOTERS);
     }
     node->context.has_new_voters = orr_node_is_changing_voters(node);
     if (node->context.has_new_voters) {
@@ -153,7 +158,10 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
     bool all_vote = (pulse->more_flags & ORR_PULSE_ALL_VOTE) != 0;
     bool keeps_data = tells && (pulse->more_flags & (ORR_PULSE_IS_CACHE | ORR_PULSE_MERGES)) !=
                                    ORR_PULSE_IS_CACHE;
-    bool differs = all_vote != (own_voters(node) == ALL_VOTE);
+    uint32_t max_seats = pulse->max_seats != 0 ? pulse->max_seats : ORR_SEATS_IMPLIED;
+    bool differs =
+        all_vote != (own_voters(node) == ALL_VOTE) ||
+        (pulse->log.id == 0 && orr_members_seats_differ(node->context.members, max_seats, 0));
     bool has_other_voters = !node->context.members->voters_named &&
                             (tells ? differs || pulse->voters_state == ORR_VOTERS_ON_TRIAL
                                    : probe->has_other_voters);
@@ -186,7 +194,7 @@ orr_node_has_unlike_member(const OrrNode *node)
 bool
 orr_node_is_changing_voters(const OrrNode *node)
 {
-    return (node->saved.settings & own_voters(node)) == 0;
+    return (node->saved.settings & (own_voters(node) | HAS_NEW_MAX_VOTERS)) != own_voters(node);
 }
 
 const OrrMember *
@@ -210,5 +218,5 @@ orr_node_unaware_successor(const OrrNode *node)
 void
 orr_node_end_voters_change(OrrNode *node)
 {
-    set_bits(node, PRIMARIES_VOTE | ALL_VOTE, own_voters(node));
+    set_bits(node, PRIMARIES_VOTE | ALL_VOTE | HAS_NEW_MAX_VOTERS, own_voters(node));
 }
