@@ -43,6 +43,13 @@ had_fewer_voters(const OrrNode *node, const OrrSavedState *saved)
            saved->voters < node->context.members->counting;
 }
 
+bool
+orr_node_has_new_max_voters(const OrrNode *node, const OrrSavedState *saved)
+{
+    return saved->max_seats != 0 &&
+           orr_members_seats_differ(node->context.members, saved->max_seats, saved->voters);
+}
+
 void
 orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
 {
@@ -53,9 +60,9 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     node->saved.settings = saved->settings;
     if (saved->settings == 0 || has_log) {
         orr_node_end_voters_change(node);
-    } else if (saved->max_seats != 0 &&
-               orr_members_seats_differ(members, saved->max_seats, saved->voters)) {
-        set_bits(node, 0, HAS_NEW_MAX_VOTERS);
+    } else {
+        set_bits(node, HAS_NEW_MAX_VOTERS,
+                 orr_node_has_new_max_voters(node, saved) ? HAS_NEW_MAX_VOTERS : 0);
     }
     node->context.has_new_voters = orr_node_is_changing_voters(node);
     if (node->context.has_new_voters) {

@@ -11,6 +11,8 @@
 
 /* Call it when the members are restored. The next commit of STATE stores the result. */
 void orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved);
+/* True if `max-voters` gives other voters than the stored value. */
+bool orr_node_has_new_max_voters(const OrrNode *node, const OrrSavedState *saved);
 /* Notes the `voters` and the `replication` of a member, and logs a new difference. */
 void orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                                OrrEffects *out);

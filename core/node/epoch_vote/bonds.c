@@ -105,8 +105,9 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
     bonds_of(node)->forgotten_saved = members->count - members->counting;
     bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
     bonds_of(node)->new_voter_saved = saved->new_voter;
-    if (saved->voters > 0) {
-        put_voters(node, saved->voters); /* The node may have started with another limit. */
+    /* A limit that changes the voters is stored when its trial ends, and any other one now. */
+    if (saved->voters > 0 && !orr_node_has_new_max_voters(node, saved)) {
+        put_voters(node, saved->voters);
     }
     node->role.electors_saved = saved->electors.size / sizeof(OrrId);
     orr_election_resume(node->election, node->now.mono_ns, candidates,
