@@ -96,10 +96,17 @@ owner_of(const SimHost *host, uint16_t slot)
 
     for (uint32_t i = 0; i < world->host_count; i++) {
         const SimHost *other = &world->hosts[i];
+        OrrSlotView known;
 
-        if (other->spec->cluster == host->spec->cluster && sim_host_runs(other) &&
-            orr_slotmap_get(sim_host_slotmap(other), slot).version >=
-                world->movement->version[place]) {
+        if (other->spec->cluster != host->spec->cluster || !sim_host_runs(other)) {
+            continue;
+        }
+        /* Another shard may have used the version of a lost claim again. */
+        known = orr_slotmap_get(sim_host_slotmap(other), slot);
+        if (known.version > world->movement->version[place] ||
+            (known.version == world->movement->version[place] &&
+             sim_roster_index(world->names, SIM_ROSTER_SHARD, &known.shard) ==
+                 world->movement->owner[place])) {
             return world->movement->owner[place];
         }
     }
