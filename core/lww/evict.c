@@ -5,8 +5,8 @@
 
 #define HURRY_BEATS 6 /* enough for a write to reach the floor */
 #define PART_FLAG (INT64_C(1) << 46)
-#define LARGE_MAX 4096u /* Beyond so many sizes, the member forgets all and learns them anew.  \
-                         */
+/* Beyond so many sizes, the member forgets all and learns them anew. */
+#define LARGE_MAX 4096u
 
 /* Large hashes. Without their sizes, a member would fetch one, evict another, and so on. */
 
