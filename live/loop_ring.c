@@ -464,7 +464,7 @@ live_ring_run(LiveLoop *loop)
         live_loop_prepare(loop);
         watch_rest(ring, &loop->uv);
         uv_update_time(&loop->uv);
-        timeout_ms = ring->later->len > 0 ? 0 : uv_backend_timeout(&loop->uv);
+        timeout_ms = ring->stopped || ring->later->len > 0 ? 0 : uv_backend_timeout(&loop->uv);
         if (loop->hold_ns > 0 && timeout_ms != 0) {
             hold(loop);
             timeout_ms = 0;

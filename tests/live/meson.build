@@ -1,5 +1,5 @@
 # The daemon. Tests with real clients skip where those are not installed.
-foreach name : ['live_metrics', 'live_waits', 'live_disk_errors']
+foreach name : ['live_metrics', 'live_waits', 'live_stop', 'live_disk_errors']
   test(name,
     executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
       include_directories: test_includes, dependencies: test_deps + [live_dep]),
