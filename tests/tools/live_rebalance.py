@@ -16,7 +16,7 @@ import time
 
 from rigs.checks import check, failures, finish, note
 from rigs.live_cluster import Load, ask, cluster, is_whole, node_id
-from rigs.live_nodes import children, end_children, free_ports, spawn, wait_for
+from rigs.live_nodes import Node, children, end_children, free_ports, spawn, wait_for
 
 ORRERY, ORRERYD = (os.path.abspath(word) for word in sys.argv[1:3])
 KINDS = sys.argv[3:] or ["orreryd", "redis"]
@@ -305,6 +305,20 @@ def witness():
     check(not planned["moves"], "the witness gets no slots", planned)
 
 
+def no_room():
+    """The target has room for no slot, or for some. A drain that stays incomplete is not called done."""
+    source, target = (Node(ORRERYD, WORK, name, ["--cluster", "room", "--shard", name], node_timeout="5s") for name in "ab")
+    source.start("--slots", "0-16383")
+    target.start("--seeds", f"127.0.0.1:{source.port}@{source.bus}")
+    wait_for(lambda: all(ask(node.port, "CLUSTER", "NODES").count(b" connected") == 2 for node in (source, target)) and
+             all(ask(source.port, "SET", key, "x" * 100000) == b"OK" for key in ("{b}1", "{c}1", "{a}1")), 20)
+    for room, method in (("0", "cluster"), ("150KiB", "cluster"), ("150KiB", "servers")):
+        said = steer(source.port, "--yes", "-s", "immediate", "--method", method, "--drain", f"127.0.0.1:{source.port}",
+                     "--room", f"127.0.0.1:{target.port}={room}", code=1)
+        check(said["result"] == "failed" and "no node has room" in said["error"] and (said["moved_slots"] > 0) == (room != "0"),
+              f"a drain into a room of {room} fails, by {method}", said)
+
+
 def scene(kind):
     ports = range((first := free_ports(6)), first + 6)
     if not form(kind, ports):
@@ -352,6 +366,8 @@ try:
             losses()
             end_children()
             witness()
+            end_children()
+            no_room()
             end_children()
         children.clear()
 finally:

@@ -512,7 +512,7 @@ run(Rebalance *self)
         sim_rebalance_set_goal(run);
     }
     carry_out(self, run);
-    sim_rebalance_conclude(run);
+    sim_rebalance_conclude(run, self->plan);
     tell_notes(self);
     status = conclude(self, run);
     sim_rebalance_free(run);
@@ -579,36 +579,41 @@ show_intent(Rebalance *self)
 }
 
 static int
+conclude_without_moves(const Rebalance *self)
+{
+    g_autofree SimRebalanceOutcome *outcome = g_new0(SimRebalanceOutcome, 1);
+
+    outcome->nodes = self->survey->nodes;
+    outcome->notes = self->shards->notes;
+    (void)sim_losses_evictions(self->shards, true, outcome);
+    sim_losses_stuck(self->plan, outcome);
+
+    g_autofree char *harm = outcome->error;
+
+    if (self->json) {
+        sim_progress_json(
+            &(SimRebalanceFigures){.begun_us = g_get_monotonic_time(), .outcome = outcome},
+            harm == NULL ? "done" : "failed", stdout);
+    }
+    sim_progress_advise(outcome, self->steer.login, self->steer.address, stderr);
+    return harm == NULL ? SIM_EXIT_HELD : SIM_EXIT_NOT_ALL;
+}
+
+static int
 show_and_move(Rebalance *self)
 {
-    int status = SIM_EXIT_HELD;
-
     show_intent(self);
     if (self->only_checks || !sim_preflight_has_passed(&self->check)) {
         return show_check(self);
     }
     if (self->planned->len == 0 && self->open->len == 0 && self->under_way->len == 0) {
-        g_autofree SimRebalanceOutcome *none = g_new0(SimRebalanceOutcome, 1);
-
-        none->nodes = self->survey->nodes;
-        none->notes = self->shards->notes;
-        (void)sim_losses_evictions(self->shards, true, none);
-        if (self->json) {
-            sim_progress_json(
-                &(SimRebalanceFigures){.begun_us = g_get_monotonic_time(), .outcome = none},
-                "done", stdout);
-        }
-    } else if (!is_confirmed(self)) {
+        return conclude_without_moves(self);
+    }
+    if (!is_confirmed(self)) {
         fputs("Nothing has moved.\n", stdout);
-    } else {
-        status = self->by_cluster ? hand_over(self) : run(self);
+        return SIM_EXIT_HELD;
     }
-    if (status == SIM_EXIT_HELD && self->plan != NULL && self->plan->stuck_slots != 0) {
-        fprintf(stderr, "%u slots stay, because no node has room for them\n",
-                self->plan->stuck_slots);
-        return SIM_EXIT_NOT_ALL;
-    }
-    return status;
+    return self->by_cluster ? hand_over(self) : run(self);
 }
 
 static int

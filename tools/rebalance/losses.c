@@ -87,3 +87,13 @@ sim_losses_evictions(const SimShards *shards, bool allowed, SimRebalanceOutcome 
     }
     return outcome->evicted_keys != 0 && !allowed;
 }
+
+void
+sim_losses_stuck(const OrrPlan *plan, SimRebalanceOutcome *outcome)
+{
+    if (plan != NULL && plan->stuck_slots != 0 && outcome->error == NULL) {
+        outcome->error = g_strdup_printf("%u slots stay, because no node has room for them. "
+                                         "Add a node, or raise maxmemory",
+                                         plan->stuck_slots);
+    }
+}

@@ -80,8 +80,9 @@ bool sim_rebalance_step(SimRebalance *run);
 void sim_rebalance_stop(SimRebalance *run);
 /* Slots that are moving now. */
 uint32_t sim_rebalance_moving(const SimRebalance *run);
-/* After the last step: asks the nodes whether slots and keys are where they should be. */
-void sim_rebalance_conclude(SimRebalance *run);
+/* After the last step: asks the nodes whether slots and keys are where they should be.
+ * `plan` is NULL if the run has only taken slots back. */
+void sim_rebalance_conclude(SimRebalance *run, const OrrPlan *plan);
 const SimRebalanceFigures *sim_rebalance_figures(const SimRebalance *run);
 
 #endif

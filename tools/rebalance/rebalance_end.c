@@ -88,12 +88,15 @@ verify(SimRebalance *self, bool complete)
 }
 
 void
-sim_rebalance_conclude(SimRebalance *run)
+sim_rebalance_conclude(SimRebalance *run, const OrrPlan *plan)
 {
     uint32_t left = run->figures.slots - run->figures.slots_done;
 
     if (run->moves->len == 0) {
         verify(run, left == 0);
+    }
+    if (left == 0) {
+        sim_losses_stuck(plan, &run->outcome);
     }
     run->figures.slots_given_up = run->outcome.error != NULL ? left : 0;
 }

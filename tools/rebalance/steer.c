@@ -316,6 +316,9 @@ account(SimSteer *self, const OrrRebalanceView *view, bool watches,
     if (outcome->error == NULL && view->state == ORR_REBALANCE_FAILED) {
         outcome->error = g_strdup_printf("the plan has failed: %s", view->last_reason);
     }
+    if (!watches || view->state == ORR_REBALANCE_DONE) {
+        sim_losses_stuck(self->plan, outcome);
+    }
     tell_notes(self);
 }
 
@@ -343,7 +346,7 @@ conclude(SimSteer *self, bool watches)
     show(self, &view, self->shards != NULL ? outcome : NULL);
     sim_progress_advise(outcome, self->login, self->address, stderr);
     if (!watches) {
-        return SIM_EXIT_HELD;
+        return harm == NULL ? SIM_EXIT_HELD : SIM_EXIT_NOT_ALL;
     }
     if (orr_rebalance_is_active(view.state)) {
         fprintf(stderr,
