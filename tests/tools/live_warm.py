@@ -92,6 +92,7 @@ def formats(node):
         "semicolons and CRLF": 'Export\r\n\r\n"TTL (s)";"Key";"Value";Owner\r\n3 600;a;"say ""hi"", é;\nbye";x\r\n;;;\r\n;{b}; x ;\r\n0;c;;\r\n3600;Total;;\r\n',
         "CR and padding": 'key , value , ttl\ra , "say ""hi"", é;\nbye" , 1h\r{b} , " x "\rc , , ',
         "dates": f'key\tvalue\texpires_at\na\t"say ""hi"", é;\nbye"\t{time.time() + 3600:.0f}\n{{b}}\t x \nc\t\nold\t1\t2001-01-01T00:00:00Z\n',
+        "dates in milliseconds": lines.replace('"ttl":3600', f'"expires_at":{time.time() * 1000 + 3600000:.0f}'),
         "JSON Lines": lines, "a JSON array": "\ufeff[\r\n" + lines.replace("\n", ",\r\n") + "]",
         "a null beside a ttl": lines.replace("3600", '3600,"expiry":null'),
         "minutes": clean.replace("ttl", "TTL (in min)").replace("3600", "60"), "hours": lines.replace('"ttl":3600', '"ttl (h)":1'),
@@ -107,6 +108,10 @@ def formats(node):
     done = subprocess.run([ORRERY, "warm", str(node), "-", "--progress", "always"], capture_output=True, check=False,
                           input=b"HSET h a 1 b 2\nHSET h a 3\nEXPIRE h 900\n")
     check(node.ask("HMGET", "h", "a", "b") == [b"3", b"2"] and node.ask("TTL", "h") > 0 and b"%" in done.stderr, "a hash from a pipe", done)
+    for content in ("k\tx,y|z\n", "k,x|y\nother,z\n", 'k|{"x":1,"y":2}\n'):
+        node.ask("FLUSHALL")
+        warm(node, save(content))
+        check(node.ask("GET", "k") == content[2:].split()[0].encode(), "a separator in a value", content)
     warm(node, save('{"key": 7, "value": {"a": [1, "}"]}}'))
     check(node.ask("GET", "7") == b'{"a": [1, "}"]}', "an object is stored as its text")
 
@@ -118,6 +123,9 @@ def bad_rows(node):
             ("key,value,ttl\na,1,soon\n", ":2:1: ttl 'soon'"), ("key,value,ttl\na,1,1900000000\n", "expires_at"), ("key,data\na,1\n", "must name"),
             ('{"key":"a","value":1}\n{"key":"b","value":x}\n', ":2:1: a value"), ('{"key":"a","value":1}\n\n{"key":"b","val', ":3:1: "),
             ("key,value,ttl\na,1,60\nb,trunc", ":3:1: the last row has 2 of 3"), ("a,1,60\nb,trunc", ":2:1: the last row has 2 of 3"),
+            ("a|1,x\n", ":1:1: '|' or ','"), ("a,1\tx\nb,2\ty", "add a heading"), ("key,value,TTL (months)\na,1,\nb,1,3\n", ":3:1: ttl '3' has an unknown unit"),
+            *((f"key,value,expires_at\na,1,{date}\n", f":2:1: expires_at '{date}' is no time from")
+              for date in (1900000000 * 10**6, 1900000000 * 10**9, 253402300799, 20300131120000, 20300131)),
             ("SET a 1\nLPUSH b 1\n", ":2:1: LPUSH"), ("HSET h a 1\nSET b 1\nHSET h b 1\n", ":3:1: the hash 'h'"),
             ("".join(f"HSET h{n} a 1\n" for n in range(3000)) + "HSET h1234 b 1\n", ":3001:1: the hash 'h1234'"),
             ('{"key":"a","value":1,"keys":["x"]}\n', ":1:1: two members"),

@@ -16,9 +16,8 @@
 #define COPY_SIZE 16384u
 #define NOTES_MAX 20u
 #define CELL_SHOWN_MAX 64u
-#define SECONDS_MAX INT64_C(100000000000) /* a later time since 1970 is in milliseconds */
-#define TIME_LIKE_S INT64_C(1000000000)   /* 31 years: no time to live, but a date */
-#define DATE_MIN_S INT64_C(100000000)     /* 1973: no date, but a time to live */
+#define TIME_LIKE_S INT64_C(1000000000) /* 31 years: no time to live, but a date */
+#define DATE_MAX_S INT64_C(10000000000) /* 2286; other numbers may be in another unit */
 
 /* The file */
 
@@ -384,6 +383,7 @@ sim_rows_unit_ms(OrrBytes title)
         int64_t ms;
     } UNITS[] = {
         {" ms msec msecs ", 1},
+        {" s sec secs second seconds ", 1000},
         {" m min mins minute minutes ", 60000},
         {" h hr hrs hour hours ", 3600000},
         {" d day days ", 86400000},
@@ -402,7 +402,7 @@ sim_rows_unit_ms(OrrBytes title)
             return UNITS[i].ms;
         }
     }
-    return g_ascii_strncasecmp(word, "milli", 5) == 0 ? 1 : 1000;
+    return g_ascii_strncasecmp(word, "milli", 5) == 0 ? 1 : 0;
 }
 
 SimRowColumn
@@ -487,6 +487,12 @@ read_ttl(SimRows *self, OrrBytes cell, int64_t unit_ms, int64_t *ttl_ms)
         number /= ORR_NS_PER_MS;
         unit_ms = 1;
     }
+    if (unit_ms == 0) {
+        return number == 0 || number == -1 ||
+               refuse_cell(self, "ttl", cell,
+                           "has an unknown unit in its title; use (ms), (s), (min), (h), "
+                           "(days) or (weeks)");
+    }
     if (number < -1 || number >= TIME_LIKE_S * 1000 / unit_ms) {
         return refuse_cell(self, "ttl", cell,
                            number < 0
@@ -503,8 +509,16 @@ read_date(SimRows *self, OrrBytes cell, int64_t *expire_ms)
     char text[CELL_SHOWN_MAX + 1];
     int64_t number = 0;
 
-    if (read_number(cell, &number) && (number == 0 || number == -1 || number >= DATE_MIN_S)) {
-        *expire_ms = number < SECONDS_MAX ? MAX(number, 0) * 1000 : number;
+    if (read_number(cell, &number)) {
+        int64_t seconds = number < DATE_MAX_S ? number : number / 1000;
+
+        if (number != 0 && number != -1 && (seconds < TIME_LIKE_S || seconds >= DATE_MAX_S)) {
+            return refuse_cell(self, "expires_at", cell,
+                               "is no time from 2001 to 2286 in seconds or milliseconds since "
+                               "1970; convert it, write 2030-01-31T12:00:00Z, or leave it "
+                               "empty for no expiry");
+        }
+        *expire_ms = number < DATE_MAX_S ? MAX(number, 0) * 1000 : number;
         return true;
     }
 

@@ -3,6 +3,7 @@
 #include "wire/bytes.h"
 
 #define SEPARATORS "\t;,|"
+#define SAMPLE_ROWS 100u
 
 typedef struct Cells {
     OrrBytes at[SIM_ROWS_CELLS_MAX];
@@ -186,21 +187,67 @@ find_heading(SimRows *self)
     return false;
 }
 
-/* Without a heading, the first separator outside of quotes counts. */
+/* True if the separator makes a key and a value of each of the first rows. */
+static bool
+fits_rows(SimRows *self, uint8_t separator)
+{
+    OrrBytes text = self->rest;
+    Cells cells;
+
+    self->separator = separator;
+    for (size_t row = 0; row < SAMPLE_ROWS && text.size > 0; row++) {
+        if (!split(self, text, &cells) && self->offset < (uint64_t)self->facts.st_size) {
+            break; /* The buffer ends within this row. */
+        }
+        if (cells.fault != NULL || (cells.count == 1 && cells.filled == 1)) {
+            return false;
+        }
+        text = orr_bytes(text.data + cells.size, text.size - cells.size);
+    }
+    return true;
+}
+
+/* Without a heading, the first separator outside of quotes counts. A key may contain any of
+ * them except a tab, so a later one in the same row must not fit, too. */
+static bool
+choose_separator(SimRows *self)
+{
+    OrrBytes text = self->rest;
+    bool tried[UINT8_MAX + 1] = {true};
+    uint8_t first = 0;
+    bool quoted = false;
+
+    for (size_t i = 0; i < text.size && first != '\t'; i++) {
+        uint8_t byte = text.data[i];
+
+        quoted ^= byte == '"';
+        if (!quoted && first != 0 && byte == self->newline) {
+            break;
+        }
+        if (quoted || tried[byte] || strchr(SEPARATORS, byte) == NULL) {
+            continue;
+        }
+        if (first != 0 && fits_rows(self, byte)) {
+            char other[] = {(char)byte, '\0'};
+
+            return sim_sheet_refuse(&self->sheet, 1, 1,
+                                    "'%c' or '%s' could separate the cells; add a heading with "
+                                    "the right one, such as key%cvalue",
+                                    first, byte == '\t' ? "\\t" : other, first);
+        }
+        tried[byte] = true;
+        first = first == 0 ? byte : first;
+    }
+    self->separator = first == 0 ? ',' : first;
+    return true;
+}
+
 static bool
 assume_columns(SimRows *self)
 {
     OrrBytes text = self->rest;
     Cells cells;
-    bool quoted = false;
 
-    self->separator = 0;
-    for (size_t i = 0; i < text.size && self->separator == 0; i++) {
-        quoted ^= text.data[i] == '"';
-        self->separator =
-            !quoted && strchr(SEPARATORS, text.data[i]) != NULL ? text.data[i] : 0;
-    }
-    self->separator = self->separator == 0 ? ',' : self->separator;
     (void)split(self, text, &cells);
     for (size_t i = 0; i < cells.count; i++) {
         if (sim_rows_column(cells.at[i]) != SIM_COLUMNS) {
@@ -235,7 +282,7 @@ sim_rows_begin_csv(SimRows *rows)
     if (end + 1 < rows->rest.size && text[end] == '\r' && text[end + 1] != '\n') {
         rows->newline = '\r';
     }
-    return find_heading(rows) || assume_columns(rows);
+    return find_heading(rows) || (choose_separator(rows) && assume_columns(rows));
 }
 
 /* Rows */

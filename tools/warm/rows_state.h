@@ -74,7 +74,7 @@ struct SimRows {
 void sim_rows_skip(SimRows *rows, size_t size);
 /* Adds a note, unless it is there. */
 void sim_rows_note(SimRows *rows, const char *what, OrrBytes text);
-/* The unit that a title such as "TTL (min)" names; by default a second. */
+/* The unit that a title such as "TTL (min)" names; by default a second. 0: it is unknown. */
 int64_t sim_rows_unit_ms(OrrBytes title);
 /* The column that a title means, or SIM_COLUMNS. */
 SimRowColumn sim_rows_column(OrrBytes title);
