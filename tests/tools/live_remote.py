@@ -7,12 +7,13 @@ import json
 import os
 import shutil
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
 
 from rigs.checks import check, finish, note
-from rigs.live_nodes import Node, end_children, free_port, wait_for
+from rigs.live_nodes import Node, end_children, free_port, spawn, wait_for
 
 ORRERY, ORRERYD = (os.path.abspath(word) for word in sys.argv[1:3])
 WORK = tempfile.mkdtemp(prefix="remote-")
@@ -94,9 +95,25 @@ def secure():
         fails(top(port, "--cacert", f"{WORK}/ours.crt", "--sni", name, *shown), 74, "name of --sni", f"not issued for {name}")
     fails(top(port, "--sni", ""), 64, "--sni", "an empty name")
     fails(top(port, "--tls", *shown), 74, "TLS: ", "signed by nobody that the system trusts")
-    fails(top(port, "--cacert", f"{WORK}/ours.crt"), 74, str(port), "without a certificate, which the server wants")
+    fails(top(port, "--cacert", f"{WORK}/ours.crt", REDISCLI_AUTH="x" * 100000), 74, "certificate required",
+          "without a certificate, which the server wants; its alert counts although a write fails first")
     fails(top(port, "--cacert", f"{WORK}/nowhere"), 66, "--cacert: cannot use", "no such file")
     fails(top(port, "--cert", own[0]), 64, "belong together", "a certificate without its key")
+    server_dies(own)
+
+
+def server_dies(own):
+    """The server ends without a goodbye, in the packet that completes the handshake."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.maximum_version = ssl.TLSVersion.TLSv1_2
+    context.load_cert_chain(*own)
+    with socket.create_server(("127.0.0.1", free_port())) as server:
+        run = spawn([ORRERY, "plan", "--insecure", f"127.0.0.1:{server.getsockname()[1]}"], stderr=subprocess.PIPE, text=True)
+        link = server.accept()[0]
+        link.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
+        context.wrap_socket(link, server_side=True).close()
+        errors = run.communicate(timeout=20)[1]
+    check(run.returncode == 74 and "was closed" in errors, "a server that dies is an error, and no SIGPIPE", run.returncode, errors)
 
 
 def addresses():

@@ -172,38 +172,14 @@ static bool
 went_on(SimLink *self, SimSecureResult result)
 {
     if (result == SIM_SECURE_ENDED) {
-        sim_link_close(self, "closed");
+        sim_link_close(self,
+                       self->access->tls != NULL ? "the TLS connection was closed" : "closed");
     } else if (result == SIM_SECURE_FAILED) {
         g_autofree char *why = g_strdup_printf("TLS: %s", sim_secure_reason(self->secure));
 
         sim_link_close(self, why);
     }
     return result == SIM_SECURE_DONE;
-}
-
-static void
-write_output(SimLink *self)
-{
-    SimSecureResult result = SIM_SECURE_DONE;
-
-    while (self->fd >= 0 && self->sent < self->out->len) {
-        const uint8_t *data = self->out->data + self->sent;
-        size_t size = self->out->len - self->sent;
-        size_t used = 0;
-
-        result = self->secure != NULL ? sim_secure_write(self->secure, data, size, &used)
-                                      : plain_result(send(self->fd, data, size, MSG_NOSIGNAL),
-                                                     SIM_SECURE_WRITE, &used);
-        if (!went_on(self, result)) {
-            break;
-        }
-        self->sent += used;
-    }
-    self->write_waits_for_input = result == SIM_SECURE_READ;
-    if (self->sent == self->out->len) {
-        g_byte_array_set_size(self->out, 0);
-        self->sent = 0;
-    }
 }
 
 static void
@@ -225,6 +201,34 @@ read_input(SimLink *self)
         if (self->in->len - self->taken > SIM_ANSWER_MAX) {
             sim_link_close(self, "the answer is too large");
         }
+    }
+}
+
+static void
+write_output(SimLink *self)
+{
+    SimSecureResult result = SIM_SECURE_DONE;
+
+    while (self->fd >= 0 && self->sent < self->out->len) {
+        const uint8_t *data = self->out->data + self->sent;
+        size_t size = self->out->len - self->sent;
+        size_t used = 0;
+
+        result = self->secure != NULL ? sim_secure_write(self->secure, data, size, &used)
+                                      : plain_result(send(self->fd, data, size, MSG_NOSIGNAL),
+                                                     SIM_SECURE_WRITE, &used);
+        if (result == SIM_SECURE_ENDED) {
+            read_input(self); /* The server may have said why it has closed. */
+        }
+        if (!went_on(self, result)) {
+            break;
+        }
+        self->sent += used;
+    }
+    self->write_waits_for_input = result == SIM_SECURE_READ;
+    if (self->sent == self->out->len) {
+        g_byte_array_set_size(self->out, 0);
+        self->sent = 0;
     }
 }
 

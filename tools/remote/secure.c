@@ -2,6 +2,7 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <signal.h>
 
 #include "cli/fault.h"
 
@@ -51,6 +52,9 @@ sim_secure_context(const SimSecureFiles *files, GError **error)
     bool named = files->ca_file != NULL || files->ca_folder != NULL;
 
     g_assert(context != NULL);
+    (void)signal(SIGPIPE, SIG_IGN); /* OpenSSL writes to sockets without MSG_NOSIGNAL. */
+    /* RESP shows where an answer ends, so a server that dies has simply closed. */
+    (void)SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
     (void)SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
     (void)SSL_CTX_set_mode(context,
                            SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);

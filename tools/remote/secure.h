@@ -19,7 +19,8 @@ typedef struct SimSecureFiles {
     bool insecure;         /* accept any certificate */
 } SimSecureFiles;
 
-/* An SSL_CTX. NULL: *error says which file cannot be used, and why. */
+/* An SSL_CTX. NULL: *error says which file cannot be used, and why. The process ignores
+ * SIGPIPE from now on. */
 void *sim_secure_context(const SimSecureFiles *files, GError **error);
 void sim_secure_context_free(void *context);
 
