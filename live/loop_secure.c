@@ -180,13 +180,16 @@ live_secure_read(LiveStream *stream, OrrBytes bytes)
 void
 live_secure_write(LiveStream *stream, OrrBytes bytes)
 {
-    live_tls_write(stream->tls, bytes);
-    take(stream);
+    live_tls_write(stream->tls, bytes, stream->queue);
+    if (stream->queue->len > 0) {
+        live_stream_make_dirty(stream);
+    }
 }
 
 void
 live_secure_end(LiveStream *stream)
 {
+    take(stream);
     live_tls_end(stream->tls);
     take(stream);
 }

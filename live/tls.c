@@ -7,6 +7,7 @@
 #include "log.h"
 
 #define REASON_SIZE 160u
+#define RECORD_SIZE ((size_t)SSL3_RT_MAX_PLAIN_LENGTH)
 #define CIPHERS "ECDHE+AESGCM:ECDHE+CHACHA20" /* of TLS 1.2; 1.3 has good ones only */
 
 struct LiveTls {
@@ -242,24 +243,31 @@ live_tls_is_ready(const LiveTlsSession *session)
 }
 
 static void
-write_now(LiveTlsSession *session, OrrBytes bytes)
+drain(LiveTlsSession *session, GByteArray *out)
 {
-    size_t written = 0;
+    char *data = NULL;
+    long size = BIO_get_mem_data(session->out, &data);
 
-    /* into a buffer that grows: it is written whole, or the session has ended */
-    if (bytes.size > 0 && SSL_write_ex(session->ssl, bytes.data, bytes.size, &written) != 1) {
-        take_reason(session->reason, sizeof session->reason);
+    if (size > 0) {
+        g_byte_array_append(out, (const guint8 *)data, (guint)size);
+        (void)BIO_reset(session->out);
     }
 }
 
+/* OpenSSL's buffer never shrinks, and each reset clears all of it. So it gets only one record
+ * at a time. A write is whole, or the session has ended. */
 static void
-write_waiting(LiveTlsSession *session)
+write_records(LiveTlsSession *session, OrrBytes bytes, GByteArray *out)
 {
-    if (session->waiting != NULL && live_tls_is_ready(session)) {
-        GByteArray *waiting = g_steal_pointer(&session->waiting);
+    size_t written = 0;
 
-        write_now(session, orr_bytes(waiting->data, waiting->len));
-        g_byte_array_unref(waiting);
+    for (size_t at = 0; at < bytes.size; at += written) {
+        if (SSL_write_ex(session->ssl, bytes.data + at, MIN(bytes.size - at, RECORD_SIZE),
+                         &written) != 1) {
+            take_reason(session->reason, sizeof session->reason);
+            return;
+        }
+        drain(session, out);
     }
 }
 
@@ -285,15 +293,15 @@ live_tls_read(LiveTlsSession *session, void *room, size_t size, size_t *used)
         }
         ERR_clear_error();
     }
-    write_waiting(session);
     return result;
 }
 
 void
-live_tls_write(LiveTlsSession *session, OrrBytes bytes)
+live_tls_write(LiveTlsSession *session, OrrBytes bytes, GByteArray *out)
 {
+    live_tls_take(session, out);
     if (live_tls_is_ready(session)) {
-        write_now(session, bytes);
+        write_records(session, bytes, out);
         return;
     }
     if (session->waiting == NULL) {
@@ -314,13 +322,13 @@ live_tls_end(LiveTlsSession *session)
 void
 live_tls_take(LiveTlsSession *session, GByteArray *out)
 {
-    char *data = NULL;
-    long size = BIO_get_mem_data(session->out, &data);
+    if (session->waiting != NULL && live_tls_is_ready(session)) {
+        GByteArray *waiting = g_steal_pointer(&session->waiting);
 
-    if (size > 0) {
-        g_byte_array_append(out, (const guint8 *)data, (guint)size);
-        (void)BIO_reset(session->out);
+        write_records(session, orr_bytes(waiting->data, waiting->len), out);
+        g_byte_array_unref(waiting);
     }
+    drain(session, out);
 }
 
 size_t

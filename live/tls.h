@@ -45,9 +45,10 @@ typedef enum LiveTlsResult {
 
 /* Goes on with the handshake, too; call it once to begin one. */
 LiveTlsResult live_tls_read(LiveTlsSession *session, void *room, size_t size, size_t *used);
-/* Plain bytes; before the handshake is done they wait in the session. */
-void live_tls_write(LiveTlsSession *session, OrrBytes bytes);
-/* Says goodbye. */
+/* Appends the encrypted bytes to `out`. Before the handshake is done they wait in the session,
+ * for a later write or take. */
+void live_tls_write(LiveTlsSession *session, OrrBytes bytes, GByteArray *out);
+/* Says goodbye. Bytes that still wait are dropped. */
 void live_tls_end(LiveTlsSession *session);
 /* Appends what is to be sent. */
 void live_tls_take(LiveTlsSession *session, GByteArray *out);

@@ -14,6 +14,7 @@ import tempfile
 
 from rigs.checks import check, finish, note
 from rigs.live_nodes import Node, end_children, free_port, spawn, wait_for
+from rigs.resp import encode
 
 ORRERY, ORRERYD = (os.path.abspath(word) for word in sys.argv[1:3])
 WORK = tempfile.mkdtemp(prefix="remote-")
@@ -100,6 +101,7 @@ def secure():
     fails(top(port, "--cacert", f"{WORK}/nowhere"), 66, "--cacert: cannot use", "no such file")
     fails(top(port, "--cert", own[0]), 64, "belong together", "a certificate without its key")
     server_dies(own)
+    large_reply(node, port, own)
 
 
 def server_dies(own):
@@ -114,6 +116,30 @@ def server_dies(own):
         context.wrap_socket(link, server_side=True).close()
         errors = run.communicate(timeout=20)[1]
     check(run.returncode == 74 and "was closed" in errors, "a server that dies is an error, and no SIGPIPE", run.returncode, errors)
+
+
+def large_reply(node, port, own):
+    context = ssl.create_default_context(cafile=f"{WORK}/ours.crt")
+    context.check_hostname = False
+    context.load_cert_chain(*own)
+
+    def ticks():
+        with open(f"/proc/{node.process.pid}/stat", encoding="ascii") as file:
+            return sum(map(int, file.read().split()[13:15]))
+
+    def cost_of_pings():
+        before = ticks()
+        for _ in range(300):
+            link.sendall(b"PING\r\n")
+            file.readline()
+        return ticks() - before
+
+    with context.wrap_socket(socket.create_connection(("127.0.0.1", port), 20)) as link, link.makefile("rb") as file:
+        fresh, value = cost_of_pings(), os.urandom(30000000)
+        link.sendall(encode("ECHO", value))
+        check(file.read(int(file.readline()[1:]) + 2) == value + b"\r\n", "a large reply arrives whole")
+        later = cost_of_pings()
+        check(later <= 3 * fresh + 10, "and later replies cost no more for it", fresh, later)
 
 
 def addresses():
