@@ -99,6 +99,19 @@ check_purpose(SSL_CTX *context, LiveTlsRole role, const char *path)
     }
 }
 
+static void
+check_dates(SSL_CTX *context, const char *path)
+{
+    const X509 *certificate = SSL_CTX_get0_certificate(context);
+    bool has_expired = X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0;
+
+    if (has_expired || X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0) {
+        live_log(LIVE_LOG_WARNING,
+                 "%s %s, so new connections will fail: replace it, and send SIGHUP", path,
+                 has_expired ? "has expired" : "is not valid yet by this clock");
+    }
+}
+
 static bool
 load_files(SSL_CTX *context, LiveTlsRole role, const LiveTlsOptions *options, char **why)
 {
@@ -113,6 +126,7 @@ load_files(SSL_CTX *context, LiveTlsRole role, const LiveTlsOptions *options, ch
         return false;
     }
     check_purpose(context, role, cert);
+    check_dates(context, cert);
     if (options->ca_file == NULL) {
         return true;
     }
@@ -271,6 +285,19 @@ write_records(LiveTlsSession *session, OrrBytes bytes, GByteArray *out)
     }
 }
 
+/* OpenSSL's error says only that a certificate was refused. */
+static void
+explain_refusal(LiveTlsSession *session)
+{
+    long verdict = SSL_get_verify_result(session->ssl);
+
+    if (verdict != X509_V_OK) {
+        (void)g_snprintf(session->reason, sizeof session->reason,
+                         "its certificate is refused: %s",
+                         X509_verify_cert_error_string(verdict));
+    }
+}
+
 LiveTlsResult
 live_tls_read(LiveTlsSession *session, void *room, size_t size, size_t *used)
 {
@@ -288,6 +315,7 @@ live_tls_read(LiveTlsSession *session, void *room, size_t size, size_t *used)
             break;
         default:
             take_reason(session->reason, sizeof session->reason);
+            explain_refusal(session);
             result = LIVE_TLS_BAD;
             break;
         }

@@ -162,7 +162,8 @@ address. The tag does not encrypt.
 
 _tls-port_ accepts clients with TLS 1.2 or 1.3. It needs _tls-cert-file_, _tls-key-file_ and _tls-ca-cert-file_;
 _tls-auth-clients_ says whether clients must show a certificate. With _tls-cluster_ connections between nodes use TLS with
-certificates on both sides. Probes by UDP are not encrypted, so set a bus key as well.
+certificates on both sides. Probes by UDP are not encrypted, so set a bus key as well. A certificate that expires breaks
+only new connections, such as that of a replica after a restart. The log warns of one that has expired when it is read.
 
 If both ports are open, MOVED, ASK, CLUSTER SLOTS and CLUSTER NODES name the port of the kind that the client uses. For clients that
 check host names, set _announce-hostname_ on each node and _preferred-endpoint-type: hostname_.

@@ -91,12 +91,12 @@ def openssl(*words):
     subprocess.run(["openssl", *words], cwd=WORK, check=True, capture_output=True)
 
 
-def certificate(name, purpose):
+def certificate(name, purpose, days="2"):
     openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}", "-keyout", f"{name}.key",
             "-out", f"{name}.csr")
     with open(os.path.join(WORK, f"{name}.ext"), "w") as file:
         file.write(f"extendedKeyUsage={purpose}\n")
-    openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial", "-days", "2", "-extfile",
+    openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial", "-days", days, "-extfile",
             f"{name}.ext", "-out", f"{name}.crt")
 
 
@@ -130,6 +130,9 @@ def tls():
     third = started("tls3", "--shard", "x", "--role", "replica", *words(), *seed_of(first))
     check(wait_for(lambda: "is a certificate for servers only" in log_of(third), 5), "without one the log says what is missing",
           log_of(third))
+    certificate("server", "serverAuth", days="-1")
+    ask(third.port, "CONFIG", "SET", "tls-cert-file", f"{WORK}/server.crt")
+    check(wait_for(lambda: "server.crt has expired" in log_of(third), 5), "and names a certificate that has expired", log_of(third))
     end(first, third)
 
 
