@@ -279,7 +279,7 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
     char absent[ORR_ID_HEX_SIZE + 1];
 
     if (!orr_node_leads(node) || node->moves->in->len >= ORR_TRANSFERS_MAX ||
-        orr_node_is_storing_copy(node) ||
+        orr_node_is_storing_copy(node) || node->now.mono_ns < node->data.paused_until ||
         (open != NULL && !(open->checked && open->effective)) ||
         orr_map_holds(node, (OrrSlotRange){slot, slot}) ||
         orr_mates_find_absent(node, absent) || orr_back_reopen(node, peer, slot)) {

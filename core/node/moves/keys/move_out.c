@@ -524,7 +524,7 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     case ORR_TRANSFER_STORED:
         if (transfer->copy) {
             commit(node, transfer, out);
-        } else if (orr_node_may_write(node)) {
+        } else if (orr_node_may_write(node) && now_ns >= node->data.paused_until) {
             delete_cells(node, transfer, out);
         }
         break;
@@ -576,6 +576,8 @@ orr_out_deadline(const OrrNode *node)
             deadline = MIN(deadline, transfer->again_at);
         } else if (transfer->phase != ORR_TRANSFER_STORED) {
             deadline = MIN(deadline, transfer->until);
+        } else if (node->now.mono_ns < node->data.paused_until) {
+            deadline = MIN(deadline, node->data.paused_until);
         }
     }
     return deadline;

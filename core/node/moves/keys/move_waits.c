@@ -35,6 +35,9 @@ wait_of_slot(const OrrNode *node, const OrrOpenSlot *open)
     if (open->given_in > 0) {
         return VOTERS;
     }
+    if (node->now.mono_ns < node->data.paused_until) {
+        return "the end of a pause of writes";
+    }
     for (guint i = 0; i < moves->out->len; i++) {
         const OrrTransfer *transfer = g_ptr_array_index(moves->out, i);
 

@@ -525,7 +525,60 @@ test_a_replica_that_attaches_late_syncs_the_delete(void)
     box_free(box);
 }
 
+/* The source deletes no key during CLIENT PAUSE. MIGRATE ends after the pause, also if its
+ * time-out has passed meanwhile. */
+static void
+test_a_paused_source_keeps_its_keys(void)
+{
+    for (int unpauses = 0; unpauses < 2; unpauses++) {
+        Box *box = rig();
+        g_autofree char *line = migrate_line_to(box, TARGET, 300, "{b}0");
+
+        set_keys(box, 1);
+        open_slot(box);
+        (void)box_command(box, SOURCE, line);
+        T_STR_EQ(box_command(box, SOURCE, "CLIENT PAUSE 2000 WRITE"), "+OK\r\n");
+        box_run(box, 1900 * ORR_NS_PER_MS);
+
+        T_EQ(box_view(box, SOURCE).key_count, 1);
+        T_STR_EQ(box_command(box, SOURCE, "GET {b}0"), "$6\r\nvalue0\r\n");
+        T_TRUE(strstr(box_command(box, SOURCE, "INFO"), "the end of a pause") != NULL);
+        g_string_truncate(box->reply, 0);
+        if (unpauses) {
+            (void)box_command(box, SOURCE, "CLIENT UNPAUSE");
+        }
+        box_run(box, (unpauses ? 10 : 110) * ORR_NS_PER_MS);
+
+        T_STR_EQ(box->reply->str, unpauses ? "+OK\r\n+OK\r\n" : "+OK\r\n");
+        T_EQ(box_view(box, SOURCE).key_count, 0);
+        T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
+        box_free(box);
+    }
+}
+
+/* A target takes no key during CLIENT PAUSE, as in Redis. MIGRATE waits until its time-out. */
+static void
+test_a_paused_target_takes_no_keys(void)
+{
+    Box *box = rig();
+    g_autofree char *line = migrate_line_to(box, TARGET, 300, "{b}0");
+
+    set_keys(box, 1);
+    open_slot(box);
+    T_STR_EQ(box_command(box, TARGET, "CLIENT PAUSE 2000 WRITE"), "+OK\r\n");
+
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, line), "-IOERR"));
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    T_STR_EQ(ask(box, SOURCE, "SET {b}0 new"), "+OK\r\n");
+
+    T_STR_EQ(migrate(box, "{b}0"), "+OK\r\n");
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$3\r\nnew\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_paused_source_keeps_its_keys),
+    TEST(test_a_paused_target_takes_no_keys),
     TEST(test_a_replica_that_attaches_late_syncs_the_delete),
     TEST(test_a_slot_moves_with_its_keys),
     TEST(test_a_replica_sends_readers_after_keys),
