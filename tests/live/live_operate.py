@@ -167,7 +167,7 @@ def check_exporter(primary):
     ours = names_of(samples(primary.get("/metrics")[1]))
     same = {n for n in names_of(theirs) if n.startswith("redis_") and not n.startswith("redis_exporter")} & ours
     check(len(same) >= 60, f"{len(same)} names of redis_exporter are ours, too", same)
-    moving = re.compile(r"_total|uptime|cpu|memory|allocator|mem_|clients|seconds|offset|history|aof|error|replication_backlog|lag|io_")
+    moving = re.compile(r"_total|uptime|cpu|memory|allocator|mem_|clients|seconds|offset|history|aof|error|replication_backlog|lag|io_|slowlog")
     here = samples(primary.get("/metrics")[1])
     there = samples(text())
     differ = {series: (here[series], there[series]) for series in here
