@@ -1,13 +1,15 @@
 /* Leases for the primary of a shard, granted by the voters of a Raft log. The code is in
  * core/node/raft/lease.c.
  *
- * The log replaces the primary, and changes the voters from {0,1,2} to {1,2,3}, in any order.
- * The successor is a new primary, or a node that fences the shard to take its slots. Once the
- * successor has had the grants of a majority, the old primary must never serve again.
+ * The log replaces the primary at any point of a change of the voters from {0,1,2} to {1,2,3}
+ * and back. The successor is a new primary, or a node that fences the shard to take its slots. Once
+ * the successor has had the grants of a majority, the old primary must never serve again.
  *
  * Time passes in ticks. Any step may come arbitrarily late, which stands for lost and delayed
  * messages. The model allows more than the design: a voter grants the successor on its word, and
  * the old primary although its own map is newer. Refusing these serves progress, not safety.
+ * A newer configuration only restricts voters and the old primary, so they take one only when the
+ * leader needs that.
  */
 #ifndef LEASE
 #define LEASE 1 /* ticks; `./dev sweep` takes 2, so that timers overlap in part */
@@ -32,14 +34,22 @@
 #define EARLY_DROPS 14    /* It ends earlier only if each primary has dropped its older lease. */
 #define EARLY_HOLDS 15    /* A successor must hold a lease of the joint configuration for that,
                            * because its predecessor may still have an older one. */
+#define ONLY_NEXT 16      /* A grant may name the voter's applied configuration instead of a last
+                           * one with the same votes, but only if none lies between them. */
 
 byte without;
 #define RULE(rule) (without != rule)
 
-/* Configurations. */
+/* Configurations, in the order of the log. */
 #define OLD 0
-#define JOINT 1
-#define NEW 2
+#define WISH 1 /* has the votes of OLD */
+#define JOINT 2
+#define NEW 3
+#define JOINT_BACK 4
+#define OLD_AGAIN 5
+#define IS_JOINT(c) (c == JOINT || c == JOINT_BACK)
+#define HAS_012(c) (c != NEW)
+#define HAS_123(c) (c >= JOINT && c <= JOINT_BACK)
 
 /* The log. */
 byte appended = OLD;
@@ -49,7 +59,7 @@ bool replaced;     /* the entry that names the successor is committed */
 byte before = OLD; /* the last configuration committed before that entry */
 
 /* The voters. */
-byte last[VOTERS];         /* the last configuration in the voter's log */
+byte names[VOTERS];        /* the configuration that its grants name */
 byte granted_left[VOTERS]; /* ticks until its last grant to the old primary ends */
 bool moved_on[VOTERS];     /* it knows that it has granted the successor */
 
@@ -64,26 +74,20 @@ bool successor_has[VOTERS];
 
 byte v;
 
-#define OLD_MAJORITY(has, c) (has(0, c) + has(1, c) + has(2, c) >= 2)
-#define NEW_MAJORITY(has, c) (has(1, c) + has(2, c) + has(3, c) >= 2)
-#define QUORUM(has, c) \
-    ((c == NEW || OLD_MAJORITY(has, c)) && (c == OLD || NEW_MAJORITY(has, c)))
 #define LEASE_QUORUM(has, c) \
-    ((c == NEW || (c == JOINT && !RULE(JOINT_OLD)) || OLD_MAJORITY(has, c)) && \
-     (c == OLD || (c == JOINT && !RULE(JOINT_NEW)) || NEW_MAJORITY(has, c)))
+    ((!HAS_012(c) || (c == JOINT && !RULE(JOINT_OLD)) || has(0, c) + has(1, c) + has(2, c) >= 2) && \
+     (!HAS_123(c) || (c == JOINT && !RULE(JOINT_NEW)) || has(1, c) + has(2, c) + has(3, c) >= 2))
 
-#define STORES(i, c) (last[i] >= c)
+/* A voter that has stored `c`, and has applied only OLD, names this. */
+#define NAMED(c) (c == WISH || (c == OLD_AGAIN && !RULE(ONLY_NEXT)) -> OLD : c)
+
 #define COUNTS(i, c) (grant_left[i] > 0 && (grant_names[i] <= c || !RULE(GRANT_NAMES)))
 #define FOR_SUCCESSOR(i, c) successor_has[i]
 
 #define SERVES_UNDER(c) (oldest <= c && c <= before && LEASE_QUORUM(COUNTS, c))
 #define SUCCEEDS_UNDER(c) (before <= c && c <= committed && LEASE_QUORUM(FOR_SUCCESSOR, c))
-#define OLD_PRIMARY_SERVES (SERVES_UNDER(OLD) || SERVES_UNDER(JOINT) || SERVES_UNDER(NEW))
-#define SUCCESSOR_ACTS (SUCCEEDS_UNDER(OLD) || SUCCEEDS_UNDER(JOINT) || SUCCEEDS_UNDER(NEW))
-
-#define MAY_END_EARLY \
-    (replaced -> (SUCCEEDS_UNDER(JOINT) || !RULE(EARLY_HOLDS)) \
-              : (oldest == JOINT || !RULE(EARLY_DROPS)))
+#define ANY(holds) \
+    (holds(OLD) || holds(WISH) || holds(JOINT) || holds(NEW) || holds(JOINT_BACK) || holds(OLD_AGAIN))
 
 inline tick() {
     for (v : 0 .. VOTERS - 1) {
@@ -107,13 +111,27 @@ inline stop_serving() {
     news_on_way = !RULE(NEWS_DATED)
 }
 
+/* A smallest majority stores the last configuration: 1 and 2, or one of them with 0 and 3. */
+inline commit(absent) {
+    for (v : 0 .. VOTERS - 1) {
+        names[v] = ((v == 0 -> absent != 0 && HAS_012(appended)
+                            : (v == 3 -> absent != 0 && HAS_123(appended) : v != absent))
+                    -> NAMED(appended) : names[v])
+    }
+    v = 0;
+    committed = appended;
+    before = (replaced -> before : committed);
+    joint_left = (IS_JOINT(committed) && RULE(FROM_COMMIT) -> LEASE : joint_left)
+}
+
+#define MAY_END_JOINT (appended == committed && IS_JOINT(appended))
+
 proctype voter(byte i) {
     do
-    :: d_step { last[i] < appended -> last[i]++ }
     :: d_step { !moved_on[i] || !RULE(NO_EARLIER) ->
             granted_left[i] = LEASE;
             grant_left[i] = LEASE + !RULE(FROM_REQUEST);
-            grant_names[i] = last[i] }
+            grant_names[i] = names[i] }
     :: d_step { replaced && (granted_left[i] == 0 || !RULE(GRANT_ENDED)) ->
             moved_on[i] = true;
             successor_has[i] = true }
@@ -130,20 +148,22 @@ proctype others() {
     do
     :: d_step { tick() }
     :: d_step { stop_serving() }
-    :: d_step { oldest < before -> oldest++ }
     :: d_step { replaced = true }
-    :: d_step { appended == OLD ->
-            appended = JOINT;
-            joint_left = (RULE(FROM_COMMIT) -> 0 : LEASE) }
-    :: d_step { committed < appended && QUORUM(STORES, appended) ->
-            committed = appended;
-            before = (replaced -> before : committed);
-            joint_left = (committed == JOINT && RULE(FROM_COMMIT) -> LEASE : joint_left) }
-    :: d_step { appended == JOINT && committed == JOINT &&
-                (joint_left == 0 || MAY_END_EARLY || !RULE(JOINT_LASTS)) ->
-            appended = NEW;
+    :: d_step { appended == committed && !IS_JOINT(appended) && appended < OLD_AGAIN ->
+            appended++;
+            joint_left = (IS_JOINT(appended) && !RULE(FROM_COMMIT) -> LEASE : 0) }
+    :: d_step { committed < appended -> commit(0) }
+    :: d_step { committed < appended -> commit(1) }
+    :: d_step { committed < appended -> commit(2) }
+    :: d_step { MAY_END_JOINT && (joint_left == 0 || !RULE(JOINT_LASTS) ||
+                                  (replaced && (SUCCEEDS_UNDER(committed) || !RULE(EARLY_HOLDS)))) ->
+            appended++;
             joint_left = 0 }
-    :: d_step { OLD_PRIMARY_SERVES && SUCCESSOR_ACTS -> assert(false) }
+    :: d_step { MAY_END_JOINT && !replaced ->
+            oldest = (RULE(EARLY_DROPS) -> committed : oldest);
+            appended++;
+            joint_left = 0 }
+    :: d_step { ANY(SERVES_UNDER) && ANY(SUCCEEDS_UNDER) -> assert(false) }
     od
 }
 

@@ -167,7 +167,7 @@ has_votes_of(const OrrRaftMembers *all, const OrrRaftMembers *some)
 
 /* The index for GRANT_NAMES. A configuration that changes no vote, such as the leader's wish,
  * does not count before it is applied: full disks may keep it from its commit for long. It must
- * be the very next entry, so that no other configuration lies between. */
+ * be the very next entry, so that no other configuration lies between (ONLY_NEXT). */
 static uint64_t
 last_voters_index(const OrrNode *node)
 {

@@ -501,29 +501,57 @@ test_a_voter_that_stores_no_term_is_replaced(void)
     box_free(box);
 }
 
-/* One of three voters has lost its Raft files. A FORGET of another waits until it votes. */
+/* One of three voters has lost its Raft files. A FORGET of another waits until it votes, also
+ * if the leader has not noticed the loss yet. */
 static void
 test_forget_waits_for_a_voter_without_its_files(void)
 {
-    Box *box = running(1, 2);
+    for (int is_noticed = 0; is_noticed < 2; is_noticed++) {
+        Box *box = running(1, 2);
 
-    box_kill(box, 2);
-    box_drop_file(box, 2, ORR_FILE_RAFT);
-    box->nodes[2].disk_ns = 20 * MS;
-    box_boot(box, 2);
-    while (!box_traced(box, "the member has a new disk")) {
-        box_run(box, MS);
+        box_kill(box, 2);
+        box_drop_file(box, 2, ORR_FILE_RAFT);
+        box->nodes[2].disk_ns = 20 * MS;
+        box_boot(box, 2);
+        while (is_noticed && !box_traced(box, "the member has a new disk")) {
+            box_run(box, MS);
+        }
+        (void)ask_about(box, 0, "CLUSTER FORGET", 1);
+        run(box, 3 * N);
+
+        T_STR_EQ(box->reply->str, "+OK\r\n");
+        T_EQ(box_owner(box, 0), 0);
+        box_free(box);
     }
-    (void)ask_about(box, 0, "CLUSTER FORGET", 1);
-    run(box, 3 * N);
+}
 
-    T_STR_EQ(box->reply->str, "+OK\r\n");
+/* One of five voters has lost its Raft files, and two others are forgotten at once. */
+static void
+test_two_forgets_do_not_count_on_each_other(void)
+{
+    Box *box = running(1, 4);
+
+    box_kill(box, 4);
+    box_drop_file(box, 4, ORR_FILE_RAFT);
+    box->nodes[4].disk_ns = 100 * MS;
+    box_boot(box, 4);
+    for (size_t i = 1; i <= 2; i++) {
+        char line[80] = "CLUSTER FORGET ";
+
+        orr_id_format(&box->nodes[i].config.id, line + strlen(line));
+        box->nodes[i - 1].disk_ns = box->nodes[i + 1].disk_ns = 10 * MS;
+        (void)box_command(box, i == 1 ? 0 : 3, line);
+    }
+    run(box, 4 * N);
+
+    T_EQ(box->nodes[0].node->consensus->map->members->len, 3);
     T_EQ(box_owner(box, 0), 0);
     box_free(box);
 }
 
 static const Test TESTS[] = {
     TEST(test_forget_waits_for_a_voter_without_its_files),
+    TEST(test_two_forgets_do_not_count_on_each_other),
     TEST(test_a_member_with_a_bad_disk_gets_no_vote),
     TEST(test_a_voter_that_stores_no_term_is_replaced),
     TEST(test_a_primary_with_a_bad_disk_follows_the_voters),

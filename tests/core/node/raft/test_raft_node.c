@@ -1,6 +1,8 @@
 /* Nodes with `coordination: raft`: how a log begins and ends, its voters, and its commands. */
 #include "raft_node_rig.h"
 
+#include "raft/machine.h"
+
 static size_t
 find_leader(Box *box)
 {
@@ -538,7 +540,44 @@ test_a_replica_stays_when_its_primary_has_just_died(void)
     box_free(box);
 }
 
+/* Returns the configuration that the voter n2 names in a grant to n1. */
+static uint64_t
+named_in_grant(Box *box)
+{
+    OrrNode *voter = box->nodes[1].node;
+    OrrMember *primary = orr_members_find(voter->context.members, &box->nodes[0].config.id);
+    OrrPulse probe = {.log = {.id = box_view(box, 0).log_id,
+                              .reign = ORR_CLUSTER_FOUND_INDEX,
+                              .lease_ms = 1000}};
+    OrrPulse answer = {0};
+
+    orr_raft_probe_hooks.fill_answer(voter, voter->now.mono_ns, primary, &probe, &answer);
+    T_REQUIRE(answer.log.reign != 0);
+    return answer.log.voters;
+}
+
+/* A grant ignores an unapplied configuration with the same votes, but not if the votes have
+ * changed and changed back (ONLY_NEXT in tests/models/leases.pml). */
+static void
+test_a_grant_ignores_only_the_next_configuration(void)
+{
+    Box *box = running(1, 2);
+    OrrRaft *raft = box->nodes[1].node->consensus->log.raft;
+    OrrRaftMembers same = raft->members;
+    OrrRaftMembers other = same;
+
+    orr_raft_append_members(raft, &same);
+    T_EQ(named_in_grant(box), same.index);
+
+    other.member[2].disk += 2;
+    orr_raft_append_members(raft, &other);
+    orr_raft_append_members(raft, &same);
+    T_EQ(named_in_grant(box), raft->state.log.last);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_grant_ignores_only_the_next_configuration),
     TEST(test_a_late_forget_spares_a_new_primary),
     TEST(test_a_replica_stays_when_its_primary_has_just_died),
     TEST(test_sizes_have_their_voters),
