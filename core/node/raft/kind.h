@@ -112,6 +112,11 @@ typedef struct OrrConsensusPeer {
         uint64_t ticket;
         uint64_t number;
     } appended;
+    struct { /* its last FORGET of a voter, and the round in which this leader first saw that */
+        uint64_t process;
+        uint64_t ticket;
+        uint64_t round;
+    } forget;
     uint64_t ahead_term; /* In this term it was unlisted, and ahead of this leader. */
     OrrTime ahead_since;
     OrrTime overdue; /* when the last probe was sent that this voter has let wait too long */

@@ -82,29 +82,53 @@ is_known(const OrrNode *node, const OrrMapEntry *entry, uint64_t term)
            peer->appended.ticket == entry->ticket && peer->appended.number == entry->number;
 }
 
-/* The map counts a voter that has lost its Raft files as one that stays. True if such voters
- * and `gone` leave no majority, so that a FORGET must wait until their votes are back. */
+/* The map counts each voter that it lists, also one that has died or lost its Raft files. True
+ * if it finds a majority without `gone`, but no such majority has answered after `round`. */
 static bool
-needs_vote_of(const OrrNode *node, const OrrId *gone, bool old)
+needs_vote_of(const OrrNode *node, const OrrId *gone, uint64_t round, bool old)
 {
     const OrrRaft *raft = node->consensus->log.raft;
-    bool has_lost_disk = false;
-    int lead = 0;
+    int listed_lead = 0;
+    int answering_lead = 0;
 
     for (size_t i = 0; i < raft->members.count; i++) {
         const OrrRaftMember *voter = &raft->members.member[i];
-        bool had_vote = raft->members.joint || raft->members.index > raft->state.commit;
-        uint64_t disk = !old ? voter->disk : had_vote ? voter->old_disk : 0;
-        bool is_lost = raft->peers[i].disk != 0 && raft->peers[i].disk != disk;
+        uint64_t disk = old ? voter->old_disk : voter->disk;
         bool stays = !orr_id_equal(&voter->id, gone) &&
                      orr_cluster_map_member(node->consensus->map, &voter->id) != NULL;
+        bool answers =
+            raft->peers[i].disk == disk && (i == raft->place || raft->peers[i].round > round);
 
         if (disk != 0) {
-            has_lost_disk |= is_lost;
-            lead += stays && !is_lost ? 1 : -1;
+            listed_lead += stays ? 1 : -1;
+            answering_lead += stays && answers ? 1 : -1;
         }
     }
-    return has_lost_disk && lead <= 0;
+    return listed_lead > 0 && answering_lead <= 0;
+}
+
+/* Nodes refuse the frames of a forgotten voter, so the others must show that they are a
+ * majority. The proposer repeats its entry until they have. An unapplied entry may be the
+ * FORGET of one of them. */
+static bool
+may_forget(OrrNode *node, const OrrMapEntry *entry)
+{
+    OrrRaft *raft = node->consensus->log.raft;
+    OrrConsensusPeer *peer = orr_consensus_peer(node, &entry->proposer);
+
+    if (orr_raft_members_find(&raft->members, &entry->subject) == RAFT_NOBODY) {
+        return true;
+    }
+    if (peer->forget.process != entry->process || peer->forget.ticket != entry->ticket) {
+        peer->forget.process = entry->process;
+        peer->forget.ticket = entry->ticket;
+        peer->forget.round = raft->round;
+        (void)orr_raft_read(raft); /* A read makes the leader send a heartbeat at once. */
+    }
+    return raft->applied == raft->state.log.last &&
+           !needs_vote_of(node, &entry->subject, peer->forget.round, false) &&
+           !(raft->members.joint &&
+             needs_vote_of(node, &entry->subject, peer->forget.round, true));
 }
 
 static bool
@@ -117,8 +141,7 @@ is_allowed(OrrNode *node, const OrrMember *proposer, const OrrMapEntry *entry, O
         return orr_node_shard_is_dead(node, &entry->subject);
     }
     if (entry->type == ORR_MAP_ENTRY_FORGET) {
-        return !needs_vote_of(node, &entry->subject, false) &&
-               !needs_vote_of(node, &entry->subject, true);
+        return may_forget(node, entry);
     }
     if (entry->type != ORR_MAP_ENTRY_PRIMARY) {
         return entry->type != ORR_MAP_ENTRY_FOUND;

@@ -533,13 +533,14 @@ test_two_forgets_do_not_count_on_each_other(void)
 
     box_kill(box, 4);
     box_drop_file(box, 4, ORR_FILE_RAFT);
-    box->nodes[4].disk_ns = 100 * MS;
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].disk_ns = i == 4 ? 100 * MS : 10 * MS;
+    }
     box_boot(box, 4);
     for (size_t i = 1; i <= 2; i++) {
         char line[80] = "CLUSTER FORGET ";
 
         orr_id_format(&box->nodes[i].config.id, line + strlen(line));
-        box->nodes[i - 1].disk_ns = box->nodes[i + 1].disk_ns = 10 * MS;
         (void)box_command(box, i == 1 ? 0 : 3, line);
     }
     run(box, 4 * N);
