@@ -8,6 +8,7 @@
 #define FORMAT 1u
 #define FORMAT_WITH_LEASES 2u /* The length of each shard's leases follows the shards. */
 #define FORMAT_WITH_BUMPS 3u  /* Each length is followed by `bumped_from`. */
+#define FORMAT_LATEST FORMAT_WITH_BUMPS /* Each change of the bytes needs a new number. */
 #define HEAD_SIZE (1u + 8u + 4u + 8u + 4u * 4u)
 #define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 6u * 8u + 3u + 4u)
 
@@ -195,7 +196,7 @@ encode_rows(const OrrClusterMap *map, GByteArray *bytes)
 
     g_byte_array_set_size(bytes, start + HEAD_SIZE + rows * ROW_SIZE_MAX + map->plan->len);
     writer.buffer = bytes->data + start;
-    orr_put_u8(&writer, FORMAT_WITH_BUMPS);
+    orr_put_u8(&writer, FORMAT_LATEST);
     orr_put_u64(&writer, map->epoch);
     orr_put_u32(&writer, map->lease_ms);
     orr_put_u32(&writer, map->members->len);
@@ -340,6 +341,12 @@ take_slots(OrrReader *reader, OrrClusterMap *map)
 }
 
 bool
+orr_cluster_map_is_later(OrrBytes bytes)
+{
+    return bytes.size > 0 && bytes.data[0] > FORMAT_LATEST;
+}
+
+bool
 orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes)
 {
     g_autoptr(OrrClusterMap) read = orr_cluster_map_new();
@@ -349,7 +356,7 @@ orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes)
     uint32_t size;
     uint8_t format = orr_take_u8(&reader);
 
-    reader.failed |= format < FORMAT || format > FORMAT_WITH_BUMPS;
+    reader.failed |= format < FORMAT || format > FORMAT_LATEST;
     read->epoch = orr_take_u64(&reader);
     read->lease_ms = orr_take_u32(&reader);
     take_rows(&reader, read->members, ORR_CLUSTER_MEMBERS_MAX, take_member);

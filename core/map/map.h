@@ -175,6 +175,8 @@ uint64_t orr_cluster_map_roster(const OrrClusterMap *map, const OrrId *shard);
 void orr_cluster_map_encode(const OrrClusterMap *map, GByteArray *bytes);
 /* Replaces all but `index` and `voters`. False: the bytes are malformed; nothing changed. */
 bool orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes);
+/* True if a later release has written these bytes, in a format that this one does not know. */
+bool orr_cluster_map_is_later(OrrBytes bytes);
 /* A hash of all but `index`. O(members + shards + plan). */
 uint64_t orr_cluster_map_digest(const OrrClusterMap *map);
 

@@ -25,6 +25,9 @@ log_wait_reason(const OrrNode *node)
     if (self->phase != ORR_PHASE_LOG) {
         return orr_founding_wait_reason(node);
     }
+    if (self->log.is_unreadable) {
+        return "a later release, because this one cannot read the map in the log";
+    }
     if (status.voter && status.waits_for != NULL) {
         return status.waits_for;
     }

@@ -139,6 +139,8 @@ typedef struct OrrRaftLog {
     uint64_t hurried_term; /* one more than the last term that was found without a leader */
     OrrTime led_at;        /* since then this voter has known no leader */
     size_t relay_cursor;   /* in the table of members */
+    bool is_unreadable; /* The node cannot read the map in the log, and has stopped the machine.
+                         */
 } OrrRaftLog;
 
 typedef enum OrrFoundingObstacle {

@@ -35,6 +35,9 @@ step(OrrNode *node, const OrrEvent *event)
 {
     OrrRaftLog *log = &node->consensus->log;
 
+    if (log->is_unreadable) {
+        return ORR_REFUSED;
+    }
     log->now_ns = MAX(log->now_ns, node->now.mono_ns);
     return orr_raft_step(log->raft, (OrrNow){log->now_ns, node->now.wall_ms}, event,
                          log->effects);
@@ -130,6 +133,22 @@ check_end(OrrNode *node)
     }
 }
 
+/* The log begins with a whole map: in its snapshot, or else in FOUND. */
+static OrrBytes
+first_map_of(const RaftState *state)
+{
+    OrrMapEntry found;
+
+    if (state->snapshot != NULL) {
+        return orr_raft_snapshot_open(state->snapshot, &(OrrRaftMembers){0});
+    }
+    return state->log.last >= ORR_CLUSTER_FOUND_INDEX &&
+                   orr_map_entry_decode(
+                       orr_raft_log_entry(&state->log, ORR_CLUSTER_FOUND_INDEX).content, &found)
+               ? found.bytes
+               : ORR_BYTES_EMPTY;
+}
+
 /* The effects wait until the node is up, because the files name an id that STATE must have. */
 const char *
 orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new)
@@ -156,6 +175,9 @@ orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new
     if (step(node, &event) != ORR_OK) {
         return "the files raft.* belong to another node, or to a later release";
     }
+    if (orr_cluster_map_is_later(first_map_of(&log->raft->state))) {
+        return "the files raft.* have the cluster map of a later release";
+    }
     check_end(node);
     return NULL;
 }
@@ -165,7 +187,7 @@ orr_raft_log_is_blocked(const OrrNode *node)
 {
     const RaftStorage *storage = &node->consensus->log.raft->storage;
 
-    return node->data.disk_failed || storage->failed ||
+    return node->data.disk_failed || storage->failed || node->consensus->log.is_unreadable ||
            (storage->writing && node->now.mono_ns - storage->began_ns >
                                     HUNG_TIMEOUTS * node->config.settings.node_timeout_ns);
 }
@@ -276,31 +298,33 @@ apply_entry(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
     orr_leader_announce(node, &entry, out);
 }
 
-static void
+/* Returns false if the item is a whole map that this release cannot read. */
+static bool
 apply_item(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
 {
     OrrConsensus *self = node->consensus;
 
     if (item->type == ORR_RAFT_ITEM_ENTRY) {
         apply_entry(node, item, out);
+        if (item->index == ORR_CLUSTER_FOUND_INDEX && self->map->members->len == 0) {
+            self->map->index = 0;
+            return false;
+        }
     } else if (item->type == ORR_RAFT_ITEM_SNAPSHOT) {
         g_autoptr(GArray) before = g_array_ref(self->map->members);
 
         self->log.snapshot_size = item->bytes.size;
-        if (orr_cluster_map_decode(self->map, item->bytes)) {
-            orr_follow_snapshot(node, before);
-        } else {
-            orr_node_trace(node, ORR_TRACE_NOTE, NULL, "cannot read a snapshot of the map",
-                           out);
-            orr_cluster_map_free(self->map);
-            self->map = orr_cluster_map_new(); /* without members, no JOIN of this node fits */
+        if (!orr_cluster_map_decode(self->map, item->bytes)) {
+            return false;
         }
+        orr_follow_snapshot(node, before);
     }
     if (item->members != NULL) {
         self->map->voters = *item->members;
         self->joint_at = node->now.mono_ns;
     }
     self->map->index = item->index;
+    return true;
 }
 
 static void
@@ -308,7 +332,8 @@ compact(OrrNode *node)
 {
     OrrRaftLog *log = &node->consensus->log;
 
-    if (orr_raft_status(log->raft).log_size >= MAX(log->snapshot_size, COMPACT_SIZE_MIN)) {
+    if (!log->is_unreadable &&
+        orr_raft_status(log->raft).log_size >= MAX(log->snapshot_size, COMPACT_SIZE_MIN)) {
         g_autoptr(GByteArray) bytes = g_byte_array_new();
 
         orr_cluster_map_encode(node->consensus->map, bytes);
@@ -342,8 +367,13 @@ settle(OrrNode *node, OrrEffects *out)
     }
     node->change += status.term != self->log.led_term && status.role == ORR_RAFT_LEADER;
     self->log.led_term = status.role == ORR_RAFT_LEADER ? status.term : 0;
-    while (orr_raft_next(self->log.raft, &item)) {
-        apply_item(node, &item, out);
+    /* Later entries would give a wrong map. The old one is safe, as behind a cut. */
+    while (!self->log.is_unreadable && orr_raft_next(self->log.raft, &item)) {
+        if (!apply_item(node, &item, out)) {
+            self->log.is_unreadable = true;
+            orr_node_warn(
+                node, "cannot read the map in the Raft log, and needs a later release", out);
+        }
     }
     if (self->map->index != applied) {
         compact(node);
@@ -458,5 +488,6 @@ orr_raft_log_deadline(const OrrNode *node)
 {
     const OrrRaftLog *log = &node->consensus->log;
 
-    return orr_earlier(log->hurry_at, orr_raft_deadline(log->raft));
+    return log->is_unreadable ? ORR_NEVER
+                              : orr_earlier(log->hurry_at, orr_raft_deadline(log->raft));
 }

@@ -576,8 +576,48 @@ test_a_grant_ignores_only_the_next_configuration(void)
     box_free(box);
 }
 
+/* The node's log becomes a snapshot in the format of a later release. */
+static void
+compact_as_a_later_release(Box *box, size_t index)
+{
+    const OrrConsensus *consensus = box->nodes[index].node->consensus;
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+
+    orr_cluster_map_encode(consensus->map, bytes);
+    bytes->data[0]++;
+    T_EQ(orr_raft_compact(consensus->log.raft, orr_bytes(bytes->data, bytes->len)), ORR_OK);
+    orr_raft_log_drop(&consensus->log.raft->state.log, consensus->map->index);
+}
+
+/* A node that gets a map of a later release keeps its own map and its keys, and says why. It
+ * does not start with that map on its disk. */
+static void
+test_a_map_of_a_later_release_is_refused(void)
+{
+    Box *box = running(3, 0);
+
+    T_STR_EQ(ask(box, 2, "SET x 1"), "+OK\r\n");
+    box_kill(box, 2);
+    T_STR_EQ(ask(box, 0, "CLUSTER DELSLOTS 1"), "+OK\r\n");
+    compact_as_a_later_release(box, 0);
+    compact_as_a_later_release(box, 1);
+
+    box_boot(box, 2);
+    run(box, 2 * N);
+    T_TRUE(box_traced(box, "needs a later release"));
+    T_TRUE(tells(box, 2, "cluster_raft_waits_for:a later release"));
+    T_EQ(orr_keyspace_count(box->nodes[2].node->keyspace), 1);
+    T_TRUE(box_view(box, 2).log_applied < box_view(box, 0).log_applied);
+    T_STR_EQ(ask(box, 0, "CLUSTER ADDSLOTS 1"), "+OK\r\n");
+
+    box_kill(box, 1);
+    T_EQ(box_try_boot(box, 1), ORR_MALFORMED);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_grant_ignores_only_the_next_configuration),
+    TEST(test_a_map_of_a_later_release_is_refused),
     TEST(test_a_late_forget_spares_a_new_primary),
     TEST(test_a_replica_stays_when_its_primary_has_just_died),
     TEST(test_sizes_have_their_voters),
