@@ -90,6 +90,7 @@ join(OrrClusterMap *map, const OrrMapEntry *entry)
         shard->consents = false;
         close_moves(map, &shard->record.shard);
     }
+    orr_cluster_map_remove(map->forgotten, &entry->proposer);
     member = orr_cluster_map_add(map->members, &entry->proposer);
     *member = (OrrClusterMember){
         .id = entry->proposer, .shard = entry->shard, .process = entry->process};
@@ -143,6 +144,22 @@ takes_last_member(const OrrClusterMap *map, const OrrMapEntry *entry, const OrrI
            orr_cluster_map_is_last_member(map, id);
 }
 
+static void
+note_forgotten(OrrClusterMap *map, const OrrMapEntry *entry)
+{
+    OrrClusterForgotten *row = orr_cluster_map_add(map->forgotten, &entry->subject);
+    const OrrClusterForgotten *rows = (const void *)map->forgotten->data;
+    guint oldest = 0;
+
+    *row = (OrrClusterForgotten){entry->subject, entry->number, map->index};
+    if (map->forgotten->len > ORR_CLUSTER_FORGOTTEN_MAX) {
+        for (guint i = 1; i < map->forgotten->len; i++) {
+            oldest = rows[i].index < rows[oldest].index ? i : oldest;
+        }
+        g_array_remove_index(map->forgotten, oldest);
+    }
+}
+
 static OrrMapEntryVerdict
 forget(OrrClusterMap *map, const OrrMapEntry *entry)
 {
@@ -152,6 +169,7 @@ forget(OrrClusterMap *map, const OrrMapEntry *entry)
         return ORR_MAP_ENTRY_NOT_ALLOWED;
     }
     if (member == NULL) {
+        note_forgotten(map, entry);
         return ORR_MAP_ENTRY_ACCEPTED;
     }
     if (((entry->flags & ORR_MAP_ENTRY_NO_OWNER) != 0 && is_owner(map, member)) ||
@@ -162,8 +180,8 @@ forget(OrrClusterMap *map, const OrrMapEntry *entry)
         member->retiring = true;
         return ORR_MAP_ENTRY_VOTER_NEEDED;
     }
-    g_array_remove_index(map->members,
-                         (guint)(member - &g_array_index(map->members, OrrClusterMember, 0)));
+    orr_cluster_map_remove(map->members, &entry->subject);
+    note_forgotten(map, entry);
     return ORR_MAP_ENTRY_ACCEPTED;
 }
 
@@ -334,13 +352,10 @@ open_move(OrrClusterMap *map, const OrrMapEntry *entry)
 static OrrMapEntryVerdict
 close_move(OrrClusterMap *map, const OrrMapEntry *entry)
 {
-    const OrrClusterMove *move = orr_cluster_map_move(map, &entry->name);
-
-    if (move == NULL) {
+    if (orr_cluster_map_move(map, &entry->name) == NULL) {
         return ORR_MAP_ENTRY_OUTDATED;
     }
-    g_array_remove_index(map->moves,
-                         (guint)(move - &g_array_index(map->moves, OrrClusterMove, 0)));
+    orr_cluster_map_remove(map->moves, &entry->name);
     if (entry->type != ORR_MAP_ENTRY_MOVE_COMMIT) {
         return ORR_MAP_ENTRY_ACCEPTED;
     }

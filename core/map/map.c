@@ -8,8 +8,10 @@
 #define FORMAT 1u
 #define FORMAT_WITH_LEASES 2u /* The length of each shard's leases follows the shards. */
 #define FORMAT_WITH_BUMPS 3u  /* Each length is followed by `bumped_from`. */
-#define FORMAT_LATEST FORMAT_WITH_BUMPS /* Each change of the bytes needs a new number. */
-#define HEAD_SIZE (1u + 8u + 4u + 8u + 4u * 4u)
+/* Forgotten nodes precede the moves, and free slots have their last owners. */
+#define FORMAT_WITH_FORGOTTEN 4u
+#define FORMAT_LATEST FORMAT_WITH_FORGOTTEN /* Each change of the bytes needs a new number. */
+#define HEAD_SIZE (1u + 8u + 4u + 8u + 5u * 4u)
 #define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 6u * 8u + 3u + 4u)
 
 OrrClusterMap *
@@ -20,6 +22,7 @@ orr_cluster_map_new(void)
     map->members = g_array_new(false, true, sizeof(OrrClusterMember));
     map->shards = g_array_new(false, true, sizeof(OrrClusterShard));
     map->moves = g_array_new(false, true, sizeof(OrrClusterMove));
+    map->forgotten = g_array_new(false, true, sizeof(OrrClusterForgotten));
     map->slots = orr_slotmap_new();
     map->plan = g_byte_array_new();
     return map;
@@ -34,6 +37,7 @@ orr_cluster_map_free(OrrClusterMap *map)
     g_array_unref(map->members);
     g_array_unref(map->shards);
     g_array_unref(map->moves);
+    g_array_unref(map->forgotten);
     orr_slotmap_free(map->slots);
     g_byte_array_unref(map->plan);
     g_free(map);
@@ -82,6 +86,16 @@ orr_cluster_map_add(GArray *rows, const OrrId *id)
         memcpy(row, id, sizeof *id);
     }
     return row;
+}
+
+void
+orr_cluster_map_remove(GArray *rows, const OrrId *id)
+{
+    guint place;
+
+    if (find_row(rows, id, &place) != NULL) {
+        g_array_remove_index(rows, place);
+    }
 }
 
 OrrClusterMember *
@@ -178,6 +192,14 @@ put_shard(OrrWriter *writer, const OrrClusterShard *shard)
 }
 
 static void
+put_forgotten(OrrWriter *writer, const OrrClusterForgotten *forgotten)
+{
+    orr_put_id(writer, &forgotten->id);
+    orr_put_u64(writer, forgotten->incarnation);
+    orr_put_u64(writer, forgotten->index);
+}
+
+static void
 put_move(OrrWriter *writer, const OrrClusterMove *move)
 {
     orr_put_id(writer, &move->name);
@@ -191,7 +213,7 @@ static void
 encode_rows(const OrrClusterMap *map, GByteArray *bytes)
 {
     guint start = bytes->len;
-    guint rows = map->members->len + map->shards->len + map->moves->len;
+    guint rows = map->members->len + map->shards->len + map->forgotten->len + map->moves->len;
     OrrWriter writer = {NULL, 0};
 
     g_byte_array_set_size(bytes, start + HEAD_SIZE + rows * ROW_SIZE_MAX + map->plan->len);
@@ -210,6 +232,10 @@ encode_rows(const OrrClusterMap *map, GByteArray *bytes)
     for (guint i = 0; i < map->shards->len; i++) {
         orr_put_u32(&writer, g_array_index(map->shards, OrrClusterShard, i).lease_ms);
         orr_put_u64(&writer, g_array_index(map->shards, OrrClusterShard, i).bumped_from);
+    }
+    orr_put_u32(&writer, map->forgotten->len);
+    for (guint i = 0; i < map->forgotten->len; i++) {
+        put_forgotten(&writer, row_at(map->forgotten, i));
     }
     orr_put_u32(&writer, map->moves->len);
     for (guint i = 0; i < map->moves->len; i++) {
@@ -293,6 +319,15 @@ take_shard(OrrReader *reader, void *row)
 }
 
 static void
+take_forgotten(OrrReader *reader, void *row)
+{
+    OrrClusterForgotten *forgotten = row;
+
+    forgotten->incarnation = orr_take_u64(reader);
+    forgotten->index = orr_take_u64(reader);
+}
+
+static void
 take_move(OrrReader *reader, void *row)
 {
     OrrClusterMove *move = row;
@@ -366,6 +401,9 @@ orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes)
 
         shard->lease_ms = orr_take_u32(&reader);
         shard->bumped_from = format >= FORMAT_WITH_BUMPS ? orr_take_u64(&reader) : 0;
+    }
+    if (format >= FORMAT_WITH_FORGOTTEN) {
+        take_rows(&reader, read->forgotten, ORR_CLUSTER_FORGOTTEN_MAX, take_forgotten);
     }
     take_rows(&reader, read->moves, ORR_CLUSTER_MOVES_MAX, take_move);
     read->plan_stamp = orr_take_u64(&reader);

@@ -23,6 +23,7 @@
 #define ORR_CLUSTER_MEMBERS_MAX 4096u
 #define ORR_CLUSTER_SHARDS_MAX 4000u /* the slot map has room for these */
 #define ORR_CLUSTER_MOVES_MAX 4096u
+#define ORR_CLUSTER_FORGOTTEN_MAX 1024u            /* A further row replaces the oldest. */
 #define ORR_CLUSTER_NUMBER_MAX (UINT64_C(1) << 50) /* of an epoch or a version in an entry */
 #define ORR_CLUSTER_FOUND_INDEX 1u
 
@@ -74,13 +75,21 @@ typedef struct OrrClusterMove {
     uint64_t version;
 } OrrClusterMove;
 
+/* A node that was forgotten, and has not joined since. */
+typedef struct OrrClusterForgotten {
+    OrrId id;
+    uint64_t incarnation; /* as in its FORGET */
+    uint64_t index;       /* of that entry */
+} OrrClusterForgotten;
+
 typedef struct OrrClusterMap {
     uint64_t index;    /* of the last applied entry; 0: FOUND has not come */
     uint64_t epoch;    /* no epoch or version in the map is greater */
     uint32_t lease_ms; /* A shard has this length of leases until its primary changes it. */
-    GArray *members;   /* of OrrClusterMember; these three are ordered by their first field */
+    GArray *members;   /* of OrrClusterMember; these four are ordered by their first field */
     GArray *shards;    /* of OrrClusterShard */
     GArray *moves;     /* of OrrClusterMove */
+    GArray *forgotten; /* of OrrClusterForgotten */
     OrrSlotMap *slots;
     uint64_t plan_stamp;
     GByteArray *plan;      /* the plan of rebalancing; the map does not read it */
@@ -157,8 +166,10 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(OrrClusterMap, orr_cluster_map_free)
 OrrClusterMember *orr_cluster_map_member(const OrrClusterMap *map, const OrrId *id);
 OrrClusterShard *orr_cluster_map_shard(const OrrClusterMap *map, const OrrId *id);
 OrrClusterMove *orr_cluster_map_move(const OrrClusterMap *map, const OrrId *name);
-/* For one of the three arrays: finds the row, or inserts one that has only its id. */
+/* For one of the four arrays: finds the row, or inserts one that has only its id. */
 void *orr_cluster_map_add(GArray *rows, const OrrId *id);
+/* Removes the row if there is one. */
+void orr_cluster_map_remove(GArray *rows, const OrrId *id);
 /* True if the primary that the shard names is a member of it. */
 bool orr_cluster_map_has_primary(const OrrClusterMap *map, const OrrClusterShard *shard);
 /* True if that member is the only one of a shard with slots. O(n). */
@@ -177,7 +188,7 @@ void orr_cluster_map_encode(const OrrClusterMap *map, GByteArray *bytes);
 bool orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes);
 /* True if a later release has written these bytes, in a format that this one does not know. */
 bool orr_cluster_map_is_later(OrrBytes bytes);
-/* A hash of all but `index`. O(members + shards + plan). */
+/* A hash of all but `index`. O(rows + plan). */
 uint64_t orr_cluster_map_digest(const OrrClusterMap *map);
 
 /* entry.c */

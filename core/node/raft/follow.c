@@ -34,27 +34,11 @@ orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
 {
     const OrrMember *member = orr_members_find(node->context.members, &entry->subject);
     int64_t left_s = (entry->until_ms - MAX(node->context.cluster_ms, 0) + 999) / 1000;
-    OrrConsensusPeer *peer = orr_consensus_peer(node, &entry->subject);
 
     /* A node that never saw its JOIN applied will send the same one again. */
-    peer->appended.term = 0;
-    peer->forgotten_incarnation = entry->number;
+    orr_consensus_peer(node, &entry->subject)->appended.term = 0;
     if (member != NULL && left_s > 0) {
         take_tombstone(node, member, entry->number, left_s, out);
-    }
-}
-
-/* A snapshot has no FORGET entries; it only lacks their subjects. */
-void
-orr_follow_snapshot(OrrNode *node, const GArray *before)
-{
-    for (guint i = 0; i < before->len; i++) {
-        const OrrId *id = &g_array_index(before, OrrClusterMember, i).id;
-        const OrrMember *member = orr_members_find(node->context.members, id);
-
-        if (member != NULL && orr_cluster_map_member(node->consensus->map, id) == NULL) {
-            orr_consensus_peer(node, id)->forgotten_incarnation = member->incarnation;
-        }
     }
 }
 
@@ -63,18 +47,15 @@ orr_follow_snapshot(OrrNode *node, const GArray *before)
 void
 orr_follow_forget_again(OrrNode *node, OrrEffects *out)
 {
-    const OrrConsensus *self = node->consensus;
+    const GArray *rows = node->consensus->map->forgotten;
 
-    for (guint i = 0; i < self->peers->len; i++) {
-        const OrrConsensusPeer *peer = &g_array_index(self->peers, OrrConsensusPeer, i);
-        const OrrMember *member = peer->forgotten_incarnation != 0
-                                      ? orr_members_find(node->context.members, &peer->id)
-                                      : NULL;
+    for (guint i = 0; i < rows->len; i++) {
+        const OrrClusterForgotten *row = &g_array_index(rows, OrrClusterForgotten, i);
+        const OrrMember *member = orr_members_find(node->context.members, &row->id);
 
         if (member != NULL && member->state == ORR_MEMBER_FAILED &&
-            member->incarnation <= peer->forgotten_incarnation &&
-            orr_cluster_map_member(self->map, &peer->id) == NULL) {
-            take_tombstone(node, member, peer->forgotten_incarnation,
+            member->incarnation <= row->incarnation) {
+            take_tombstone(node, member, row->incarnation,
                            1 + 2 * node->config.settings.node_timeout_ns / ORR_NS_PER_S, out);
         }
     }

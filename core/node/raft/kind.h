@@ -95,18 +95,17 @@ typedef struct OrrConsensusSaved {
 /* The state of a peer. Only voters have a row for each member. */
 typedef struct OrrConsensusPeer {
     OrrId id;
-    uint64_t applied;               /* the greatest index that it has reported */
-    uint64_t lease_voters;          /* OrrPulseLog.voters of its last PING */
-    bool is_fit;                    /* ORR_PULSE_LOG_FIT */
-    bool is_blocked;                /* ORR_PULSE_LOG_BLOCKED */
-    uint64_t disk;                  /* with which it has granted or agreed */
-    OrrTime granted_until;          /* this node's lease from it, less the margin */
-    uint64_t fence;                 /* OrrPulseLog.fence of its answers */
-    uint64_t agreed;                /* the attempt of this founder to which it has agreed */
-    OrrTime failed_since;           /* as the leader sees it; 0: it has not failed */
-    uint64_t forgotten_incarnation; /* of its last FORGET in the log; or 0 */
-    OrrTime relay_until;            /* until then, messages to it also go through relays */
-    struct {                        /* its last entry that this node has appended as a leader */
+    uint64_t applied;      /* the greatest index that it has reported */
+    uint64_t lease_voters; /* OrrPulseLog.voters of its last PING */
+    bool is_fit;           /* ORR_PULSE_LOG_FIT */
+    bool is_blocked;       /* ORR_PULSE_LOG_BLOCKED */
+    uint64_t disk;         /* with which it has granted or agreed */
+    OrrTime granted_until; /* this node's lease from it, less the margin */
+    uint64_t fence;        /* OrrPulseLog.fence of its answers */
+    uint64_t agreed;       /* the attempt of this founder to which it has agreed */
+    OrrTime failed_since;  /* as the leader sees it; 0: it has not failed */
+    OrrTime relay_until;   /* until then, messages to it also go through relays */
+    struct {               /* its last entry that this node has appended as a leader */
         uint64_t term;
         uint64_t process;
         uint64_t ticket;
@@ -386,8 +385,6 @@ OrrMember *orr_relay_receive(OrrNode *node, const OrrMember *peer, OrrMove *head
 void orr_follow_map(OrrNode *node, OrrEffects *out);
 /* Call it for an accepted FORGET. */
 void orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out);
-/* Call it after a snapshot has replaced the map, with the rows of the members before. */
-void orr_follow_snapshot(OrrNode *node, const GArray *before);
 void orr_follow_forget_again(OrrNode *node, OrrEffects *out);
 void orr_follow_voters(OrrNode *node);
 

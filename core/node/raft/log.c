@@ -311,13 +311,10 @@ apply_item(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
             return false;
         }
     } else if (item->type == ORR_RAFT_ITEM_SNAPSHOT) {
-        g_autoptr(GArray) before = g_array_ref(self->map->members);
-
         self->log.snapshot_size = item->bytes.size;
         if (!orr_cluster_map_decode(self->map, item->bytes)) {
             return false;
         }
-        orr_follow_snapshot(node, before);
     }
     if (item->members != NULL) {
         self->map->voters = *item->members;

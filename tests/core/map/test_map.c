@@ -408,30 +408,56 @@ test_last_member_stays(void)
     }
 }
 
-/* The earlier formats lack the last fields of the table that follows the two shards. */
+/* The earlier formats lack the last fields of the table that follows the two shards, and the
+ * forgotten nodes. */
 static void
 test_each_format_is_read(void)
 {
     const guint table = 17 + 3 * (2 * ORR_ID_SIZE + 18) + 4 + 2 * (3 * ORR_ID_SIZE + 43);
-    static const guint widths[] = {0, 4, 12};
+    static const guint widths[] = {0, 4, 12, 12};
     g_autoptr(OrrClusterMap) map = three_members();
 
     T_EQ(change_lease(map, 1, 9000), ORR_MAP_ENTRY_ACCEPTED);
     T_EQ(apply(map, entry_of(map, 1, ORR_MAP_ENTRY_BUMP)), ORR_MAP_ENTRY_ACCEPTED);
-    for (uint8_t format = 1; format <= 3; format++) {
+    for (uint8_t format = 1; format <= 4; format++) {
         g_autoptr(OrrClusterMap) copy = orr_cluster_map_new();
         g_autoptr(GByteArray) bytes = g_byte_array_new();
         guint width = widths[format - 1];
 
         orr_cluster_map_encode(map, bytes);
         bytes->data[0] = format;
+        g_byte_array_remove_range(bytes, table + 24, format < 4 ? 4 : 0);
         g_byte_array_remove_range(bytes, table + 12 + width, 12 - width);
         g_byte_array_remove_range(bytes, table + width, 12 - width);
         T_REQUIRE(orr_cluster_map_decode(copy, orr_bytes(bytes->data, bytes->len)));
         T_TRUE(owns_slot_0(copy, 1));
         T_EQ(shard_of(copy, 1)->lease_ms, format >= 2 ? 9000 : 0);
-        T_EQ(shard_of(copy, 1)->bumped_from, format == 3 ? 1 : 0);
+        T_EQ(shard_of(copy, 1)->bumped_from, format >= 3 ? 1 : 0);
     }
+}
+
+/* A snapshot names the nodes that were forgotten last, until they join again. */
+static void
+test_a_snapshot_has_the_forgotten_nodes(void)
+{
+    g_autoptr(OrrClusterMap) map = three_members();
+    g_autoptr(OrrClusterMap) copy = orr_cluster_map_new();
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+    OrrMapEntry join = {.type = ORR_MAP_ENTRY_JOIN, .process = 9, .shard = id_of(1)};
+
+    for (unsigned i = 0; i <= ORR_CLUSTER_FORGOTTEN_MAX; i++) {
+        OrrMapEntry forget = entry_of(map, 1, ORR_MAP_ENTRY_FORGET);
+
+        forget.subject = join.proposer = (OrrId){{9, (uint8_t)(i >> 8), (uint8_t)i}};
+        forget.number = 100 + i;
+        T_EQ(apply(map, forget), ORR_MAP_ENTRY_ACCEPTED);
+    }
+    T_EQ(apply(map, join), ORR_MAP_ENTRY_ACCEPTED);
+    orr_cluster_map_encode(map, bytes);
+
+    T_REQUIRE(orr_cluster_map_decode(copy, orr_bytes(bytes->data, bytes->len)));
+    T_EQ(copy->forgotten->len, ORR_CLUSTER_FORGOTTEN_MAX - 1);
+    T_EQ(g_array_index(copy->forgotten, OrrClusterForgotten, 0).incarnation, 101);
 }
 
 static void
@@ -470,6 +496,7 @@ static const Test tests[] = {
     TEST(test_a_snapshot_has_the_last_owners),
     TEST(test_last_member_stays),
     TEST(test_each_format_is_read),
+    TEST(test_a_snapshot_has_the_forgotten_nodes),
     TEST(test_only_a_settled_primary_shortens_leases),
     TEST(test_tickets_count_once),
     TEST(test_join_voids_the_previous_process),
