@@ -15,6 +15,15 @@ static OrrMerge
 admit(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
 {
     if (orr_members_admit(node->context.members, node->now.mono_ns, record) == NULL) {
+        if (node->frames.refused_traced_at == 0 ||
+            node->now.mono_ns - node->frames.refused_traced_at >=
+                node->config.settings.node_timeout_ns) {
+            node->frames.refused_traced_at = node->now.mono_ns;
+            orr_node_trace(
+                node, ORR_TRACE_FRAME_REFUSED, &record->id,
+                "the cluster has no room for it: it has 4096 members, or has had 4096 shards",
+                out);
+        }
         return ORR_MERGE_REFUSED;
     }
     orr_node_trace(node, ORR_TRACE_MEMBER_ADDED, &record->id, NULL, out);

@@ -240,6 +240,8 @@ orr_founding_wait_reason(const OrrNode *node)
         [ORR_FOUNDING_LOG_EXISTS] = "the log that other members have",
         [ORR_FOUNDING_MEMBERS_UNKNOWN] =
             "a member of its lost log; if all are gone, add a node",
+        [ORR_FOUNDING_TOO_LARGE] =
+            "a smaller map: a log begins with at most 4000 shards and 1 MiB",
     };
     OrrFoundingObstacle obstacle = find_obstacle(node);
 
@@ -386,6 +388,27 @@ tell_all(OrrNode *node, OrrConsensusMessage subtype, OrrEffects *out)
     }
 }
 
+static GByteArray *
+encode_found(const OrrClusterMap *map)
+{
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+    GByteArray *entry = g_byte_array_new();
+
+    orr_cluster_map_encode(map, bytes);
+    orr_map_entry_encode(
+        &(OrrMapEntry){.type = ORR_MAP_ENTRY_FOUND, .bytes = {bytes->data, bytes->len}}, entry);
+    return entry;
+}
+
+static bool
+do_tables_fit(const OrrNode *node)
+{
+    g_autoptr(OrrClusterMap) map = describe_tables(node, true);
+    g_autoptr(GByteArray) entry = encode_found(map);
+
+    return map->shards->len <= ORR_CLUSTER_SHARDS_MAX && entry->len <= ORR_RAFT_ENTRY_MAX;
+}
+
 static void
 begin_attempt(OrrNode *node, OrrEffects *out)
 {
@@ -453,17 +476,13 @@ start_log(OrrNode *node, OrrEffects *out)
     OrrConsensus *self = node->consensus;
     OrrRaftMember voters[ORR_RAFT_VOTERS_MAX];
     size_t count = self->saved.terms.voter_count;
-    g_autoptr(GByteArray) map = g_byte_array_new();
-    g_autoptr(GByteArray) entry = g_byte_array_new();
+    g_autoptr(GByteArray) entry = encode_found(self->founding.map);
 
     orr_consensus_peer(node, &node->sender.self)->disk = own_disk(node);
     for (size_t i = 0; i < count; i++) {
         voters[i] = (OrrRaftMember){.id = self->saved.terms.voters[i], .part = ORR_RAFT_VOTER};
         voters[i].disk = orr_consensus_peer(node, &voters[i].id)->disk;
     }
-    orr_cluster_map_encode(self->founding.map, map);
-    orr_map_entry_encode(
-        &(OrrMapEntry){.type = ORR_MAP_ENTRY_FOUND, .bytes = {map->data, map->len}}, entry);
     if (orr_raft_found(self->log.raft, voters, count, orr_bytes(entry->data, entry->len)) !=
         ORR_OK) {
         abort_attempt(node, ORR_FOUNDING_OTHER_MAP, out);
@@ -626,7 +645,10 @@ orr_founding_work(OrrNode *node, OrrEffects *out)
     } else if (now_ns >= self->not_before && is_founder(node)) {
         OrrFoundingObstacle obstacle = find_obstacle(node);
 
-        if (obstacle == ORR_FOUNDING_READY) {
+        if (obstacle == ORR_FOUNDING_READY && !do_tables_fit(node)) {
+            self->refusal = ORR_FOUNDING_TOO_LARGE;
+            self->not_before = now_ns + node->config.settings.node_timeout_ns;
+        } else if (obstacle == ORR_FOUNDING_READY) {
             begin_attempt(node, out);
         } else if (obstacle != ORR_FOUNDING_LOG_EXISTS) {
             probe_unknown(node, out);

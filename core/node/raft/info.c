@@ -16,6 +16,16 @@ has_lost_only_vote(const OrrNode *node, const OrrRaftStatus *status)
            orr_id_equal(&voters->member[0].id, &node->sender.self);
 }
 
+/* The map refuses the JOIN of a primary whose shard would be one too many. */
+static bool
+lacks_room(const OrrNode *node)
+{
+    const OrrClusterMap *map = node->consensus->map;
+
+    return map->shards->len >= ORR_CLUSTER_SHARDS_MAX && orr_node_is_primary(node) &&
+           orr_cluster_map_shard(map, &orr_node_self(node)->shard->id) == NULL;
+}
+
 static const char *
 log_wait_reason(const OrrNode *node)
 {
@@ -33,6 +43,10 @@ log_wait_reason(const OrrNode *node)
     }
     if (has_lost_only_vote(node, &status)) {
         return "a new log, as its only vote is lost: stop all nodes and remove raft.*";
+    }
+    if (lacks_room(node)) {
+        return "room in the map, which has had 4000 shards: start empty, with the `shard` of "
+               "another";
     }
     return self->joined ? NULL : "a leader to commit the JOIN of this process";
 }

@@ -153,6 +153,7 @@ typedef enum OrrFoundingObstacle {
     ORR_FOUNDING_DISK,
     ORR_FOUNDING_LOG_EXISTS,
     ORR_FOUNDING_MEMBERS_UNKNOWN,
+    ORR_FOUNDING_TOO_LARGE,
     ORR_FOUNDING_OBSTACLES,
 } OrrFoundingObstacle;
 

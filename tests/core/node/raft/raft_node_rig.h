@@ -6,6 +6,7 @@
 
 #include "box.h"
 #include "node/raft/kind.h"
+#include "raft/machine.h"
 
 #define N ORR_NS_PER_S /* the node timeout */
 #define MS ORR_NS_PER_MS
@@ -64,6 +65,19 @@ static inline bool
 tells(Box *box, size_t index, const char *text)
 {
     return strstr(box_command(box, index, "CLUSTER INFO"), text) != NULL;
+}
+
+/* The node's whole log becomes a snapshot, whose format is `later_by` above the present one. */
+static inline void
+compact(OrrNode *node, uint8_t later_by)
+{
+    const OrrConsensus *consensus = node->consensus;
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+
+    orr_cluster_map_encode(consensus->map, bytes);
+    bytes->data[0] += later_by;
+    T_EQ(orr_raft_compact(consensus->log.raft, orr_bytes(bytes->data, bytes->len)), ORR_OK);
+    orr_raft_log_drop(&consensus->log.raft->state.log, consensus->map->index);
 }
 
 /* All running nodes have applied all of one log, and the first and last slots are served. */

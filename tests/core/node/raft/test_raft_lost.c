@@ -550,7 +550,84 @@ test_two_forgets_do_not_count_on_each_other(void)
     box_free(box);
 }
 
+/* The node knows `count` shards, of which most have lost all their members. So does `map`,
+ * unless it is NULL. */
+static void
+add_dead_shards(OrrNode *node, OrrClusterMap *map, size_t count)
+{
+    for (unsigned i = 0; node->context.members->shard_count < count; i++) {
+        OrrId id = {{0x80, (uint8_t)(i >> 8), (uint8_t)i}};
+        OrrShardRecord record = {id, id, 1, 0};
+
+        (void)orr_members_merge_shard(node->context.members, &record);
+        if (map != NULL) {
+            ((OrrClusterShard *)orr_cluster_map_add(map->shards, &id))->record = record;
+        }
+    }
+}
+
+/* A cluster whose map has too many shards or bytes for a log stays with epoch-vote. */
+static void
+test_a_first_map_that_is_too_large_is_refused(void)
+{
+    for (int by_size = 0; by_size < 2; by_size++) {
+        Box *box = box_of(1, 0, ORR_COORDINATION_EPOCH_VOTE);
+        OrrNode *node;
+
+        box_boot(box, 0);
+        run(box, N);
+        box_kill(box, 0);
+        box->nodes[0].config.settings.coordination = ORR_COORDINATION_RAFT;
+        box_boot(box, 0);
+        node = box->nodes[0].node;
+        if (by_size) {
+            node->context.plan_stamp = 1;
+            memset(g_byte_array_set_size(node->rebalance->encoded, ORR_RAFT_ENTRY_MAX)->data, 0,
+                   ORR_RAFT_ENTRY_MAX);
+        } else {
+            add_dead_shards(node, NULL, ORR_CLUSTER_SHARDS_MAX + 1);
+        }
+        run(box, 2 * N);
+
+        T_TRUE(tells(box, 0, "cluster_raft_waits_for:a smaller map"));
+        T_EQ(box_owner(box, 0), 0);
+        box_free(box);
+    }
+}
+
+/* A node of a new shard finds no room in the map of the log, or in the table of a member. */
+static void
+test_a_shard_too_many_is_refused(void)
+{
+    for (int has_raft = 0; has_raft < 2; has_raft++) {
+        Box *box = box_of(1, 1, has_raft ? ORR_COORDINATION_RAFT : ORR_COORDINATION_EPOCH_VOTE);
+        OrrNode *node;
+
+        box->nodes[1].config.role = ORR_ROLE_PRIMARY;
+        box->nodes[1].config.shard.bytes[5] ^= 1;
+        box_boot(box, 0);
+        run(box, N);
+        node = box->nodes[0].node;
+        if (has_raft) {
+            add_dead_shards(node, node->consensus->map, ORR_CLUSTER_SHARDS_MAX);
+            compact(node, 0);
+        } else {
+            add_dead_shards(node, NULL, ORR_SHARDS_MAX);
+        }
+
+        box_boot(box, 1);
+        run(box, N);
+
+        T_TRUE(has_raft ? tells(box, 1, "cluster_raft_waits_for:room in the map")
+                        : box_traced(box, "has no room for it"));
+        T_EQ(box_owner(box, 0), 0);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_first_map_that_is_too_large_is_refused),
+    TEST(test_a_shard_too_many_is_refused),
     TEST(test_forget_waits_for_a_voter_without_its_files),
     TEST(test_two_forgets_do_not_count_on_each_other),
     TEST(test_a_member_with_a_bad_disk_gets_no_vote),

@@ -1,8 +1,6 @@
 /* Nodes with `coordination: raft`: how a log begins and ends, its voters, and its commands. */
 #include "raft_node_rig.h"
 
-#include "raft/machine.h"
-
 static size_t
 find_leader(Box *box)
 {
@@ -576,19 +574,6 @@ test_a_grant_ignores_only_the_next_configuration(void)
     box_free(box);
 }
 
-/* The node's log becomes a snapshot in the format of a later release. */
-static void
-compact_as_a_later_release(Box *box, size_t index)
-{
-    const OrrConsensus *consensus = box->nodes[index].node->consensus;
-    g_autoptr(GByteArray) bytes = g_byte_array_new();
-
-    orr_cluster_map_encode(consensus->map, bytes);
-    bytes->data[0]++;
-    T_EQ(orr_raft_compact(consensus->log.raft, orr_bytes(bytes->data, bytes->len)), ORR_OK);
-    orr_raft_log_drop(&consensus->log.raft->state.log, consensus->map->index);
-}
-
 /* A node that gets a map of a later release keeps its own map and its keys, and says why. It
  * does not start with that map on its disk. */
 static void
@@ -599,8 +584,8 @@ test_a_map_of_a_later_release_is_refused(void)
     T_STR_EQ(ask(box, 2, "SET x 1"), "+OK\r\n");
     box_kill(box, 2);
     T_STR_EQ(ask(box, 0, "CLUSTER DELSLOTS 1"), "+OK\r\n");
-    compact_as_a_later_release(box, 0);
-    compact_as_a_later_release(box, 1);
+    compact(box->nodes[0].node, 1);
+    compact(box->nodes[1].node, 1);
 
     box_boot(box, 2);
     run(box, 2 * N);
