@@ -155,6 +155,7 @@ send_entry(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
     if (orr_relay_reaches_leader(node)) { /* no other voter may know that leader */
         orr_relay_send(node, &node->consensus->log.leader, ORR_CONSENSUS_PROPOSAL,
                        orr_consensus_head(node, orr_bytes(bytes->data, bytes->len)), out);
+        return true;
     }
     return to != NULL;
 }

@@ -600,7 +600,48 @@ test_a_map_of_a_later_release_is_refused(void)
     box_free(box);
 }
 
+static bool
+keeps_log_from_giver(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)from;
+    return to != *(size_t *)box->context ||
+           (message->type != ORR_MESSAGE_RAFT && message->type != ORR_MESSAGE_RAFT_DATA);
+}
+
+/* A primary reaches the leader only through a relay, and gives up a slot. It does not serve the
+ * slot again, however long the verdict takes. */
+static void
+test_a_relayed_entry_holds_its_slots(void)
+{
+    Box *box = running(4, 0);
+    size_t giver;
+    uint16_t slot;
+    char line[40];
+
+    T_REQUIRE(!box_view(box, 3).votes);
+    for (size_t i = 0; i < 3; i++) {
+        box_cut(box, i, (i + 1) % 3, true);
+    }
+    run(box, 3 * N);
+    giver = (find_leader(box) + 1) % 3;
+    slot = box->nodes[giver].config.slots[0].first;
+    box->context = &giver;
+    box->on_frame = keeps_log_from_giver;
+    g_snprintf(line, sizeof line, "CLUSTER DELSLOTS %u", slot);
+    (void)ask(box, giver, line);
+    run(box, 6 * N);
+    T_FALSE(g_str_has_prefix(box->reply->str, "-NOQUORUM"));
+
+    box_heal(box);
+    run(box, 2 * N);
+    g_snprintf(line, sizeof line, "CLUSTER ADDSLOTS %u", slot);
+    T_STR_EQ(ask(box, 3, line), "+OK\r\n");
+    T_EQ(box_owner(box, slot), 3);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_relayed_entry_holds_its_slots),
     TEST(test_a_grant_ignores_only_the_next_configuration),
     TEST(test_a_map_of_a_later_release_is_refused),
     TEST(test_a_late_forget_spares_a_new_primary),
