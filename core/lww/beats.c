@@ -206,11 +206,36 @@ confirm(const OrrLww *self, Peer *peer)
 }
 
 bool
-orr_lww_has_writes_of(const OrrLww *lww, const OrrId *member, OrrTime until_ns)
+orr_lww_has_writes_until(const OrrLww *lww, OrrTime until_ns)
 {
-    const Peer *peer = orr_lww_find_peer(lww, member);
+    for (guint i = 0; i < lww->peers->len; i++) {
+        const Peer *peer = lww_peer_at(lww, i);
 
-    return peer != NULL && peer->confirmed_at > until_ns;
+        if (MIN(peer->confirmed_at, peer->answered_at) < until_ns ||
+            may_be_outdated(lww, peer)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void
+check_peers_have(OrrLww *self, const Item *item, void *have_all)
+{
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
+
+        *(bool *)have_all &= !peer->disk_failed && orr_lww_is_within(peer->seen, &item->value);
+    }
+}
+
+bool
+orr_lww_is_slot_shared(OrrLww *lww, uint16_t slot)
+{
+    bool have_all = true;
+
+    orr_lww_walk_slots(lww, slot, slot, check_peers_have, &have_all);
+    return have_all;
 }
 
 /* `stable` falls back when a member joins or returns; the floor never does. */

@@ -12,8 +12,6 @@
 void orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers);
 /* The member owns and continues the `other` list. The caller frees the returned one. */
 OrrConflicts *orr_lww_swap_conflicts(OrrLww *lww, OrrConflicts *other);
-/* True if this member has all writes that `member` has named in a heartbeat after that time. */
-bool orr_lww_has_writes_of(const OrrLww *lww, const OrrId *member, OrrTime until_ns);
 /* As orr_lww_free(), but the caller frees the store. */
 OrrKeyspace *orr_lww_free_but_store(OrrLww *lww);
 
@@ -46,7 +44,7 @@ bool orr_lww_has_evicted(const OrrLww *lww);
  * brings an evicted hash that exceeds the reserve back only if it fits. */
 void orr_lww_set_room(OrrLww *lww, size_t room, size_t reserve);
 bool orr_lww_has_room_for(const OrrLww *lww, OrrBytes key);
-/* The host needs room and can evict nothing. Members then exchange heartbeats faster. */
+/* Members exchange their next heartbeats faster, as when the host can evict nothing. */
 void orr_lww_hurry(OrrLww *lww, OrrNow now);
 /* `on_part` gets the context of the sink when the first field of a hash, or its PERSIST,
  * arrives from another member, and the fields may have been evicted. It must not call the
@@ -73,6 +71,14 @@ bool orr_lww_has_seen(const OrrLww *lww, const OrrStamp *operation);
 
 /* True if a member with this token has all operations of `seen`, a result of orr_lww_seen(). */
 bool orr_lww_token_has(OrrLww *lww, OrrBytes token, OrrBytes seen);
+
+/* A slot that returns to the shard */
+
+/* True if this member has all writes that each peer had at that time, and no peer lacks a
+ * delete that this member has dropped. */
+bool orr_lww_has_writes_until(const OrrLww *lww, OrrTime until_ns);
+/* True if each peer has all writes of the slot that this member has, and a working disk. */
+bool orr_lww_is_slot_shared(OrrLww *lww, uint16_t slot);
 
 /* A member that leaves */
 

@@ -4,13 +4,13 @@
 #
 # Shows: that member serves a deleted key.
 #
-# Must hold: it holds the slot until it has caught up with its primary.
+# Must hold: the slot returns only when that member has caught up.
 
 scenario: taken slot returns to a cut lww member
 version: 1
 source: a directed trial
 shows: that member serves a deleted key
-holds: it holds the slot until it has caught up with its primary
+holds: the slot returns only when that member has caught up
 seed: 1..10
 run: 25s
 cluster:
@@ -24,6 +24,6 @@ timeline:
   - 9s: partition n1 | n4 for 11s
   - 13s: expect n2 answers SET b new, DEL {b}d
   - 14s: admin n2 CLUSTER DELSLOTS 3300
-  - 15s: admin n1 CLUSTER ADDSLOTS 3300
-  - 18s: expect n4 answers GET {b}d -> TRYAGAIN
+  - 15s: expect n1 answers CLUSTER ADDSLOTS 3300 -> TRYAGAIN
+  - 22s: admin n1 CLUSTER ADDSLOTS 3300
   - 24s: expect n4 answers GET {b}d -> nil

@@ -503,22 +503,27 @@ changes_spread_hash(const OrrCommandContext *context, const GPtrArray *queue)
     return false;
 }
 
-/* Under lww, CLUSTER DELSLOTS needs fresh answers of the shard's members. It cannot wait inside
- * the transaction, so EXEC waits before it runs any command. */
+/* Under lww, the commands that give up or take slots need fresh answers of the shard's members.
+ * They cannot wait inside the transaction, so EXEC waits before it runs any command. */
 static bool
 waits_for_members(OrrNode *node, OrrClient *client)
 {
     const GPtrArray *queue = client->transaction->queue;
+    OrrSlotRange all = {0, ORR_SLOT_COUNT - 1};
+    OrrTime since_ns = orr_client_parked_at(node, client);
+    bool gives = false;
+    bool takes = false;
 
-    for (guint i = 0; i < queue->len && node->era.kind->reaches_writers != NULL; i++) {
-        const OrrQueued *queued = g_ptr_array_index(queue, i);
+    for (guint i = 0; i < queue->len && node->era.kind->merges; i++) {
+        const char *name = ((const OrrQueued *)g_ptr_array_index(queue, i))->command->name;
 
-        if (g_str_has_prefix(queued->command->name, "cluster|delslots")) {
-            return !orr_copies_probe(node, orr_client_parked_at(node, client)) &&
-                   orr_quiesce_park(node, client);
-        }
+        gives |= g_str_has_prefix(name, "cluster|delslots");
+        takes |= g_str_has_prefix(name, "cluster|addslots") ||
+                 g_str_has_prefix(name, "cluster|setslot");
     }
-    return false;
+    return ((gives && !orr_copies_probe(node, since_ns)) ||
+            (takes && !node->era.kind->has_no_strays(node, all, since_ns))) &&
+           orr_quiesce_park(node, client);
 }
 
 static void

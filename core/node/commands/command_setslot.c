@@ -11,6 +11,9 @@
 
 #define TIMEOUT_MAX_MS INT64_C(86400000)
 #define ERROR_OLD_KEYS "TRYAGAIN This node has yet to delete old keys of the slot"
+#define ERROR_MEMBER_KEYS                                                                      \
+    "TRYAGAIN A member may have old keys of the slot: wait until it has caught up, or stop "   \
+    "it and run CLUSTER FORGET"
 #define ERROR_FAILED_TARGET "TRYAGAIN Target node has failed, and may have old keys of the slot"
 #define ERROR_STRANDED                                                                         \
     "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
@@ -206,10 +209,28 @@ awaits_drops(OrrCommandContext *context, uint16_t slot)
     return true;
 }
 
+/* Under lww any member may have keys of another shard's slot, and would serve them. */
+static bool
+awaits_members(OrrCommandContext *context, OrrSlotRange range)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+
+    if (node->era.kind->has_no_strays == NULL ||
+        node->era.kind->has_no_strays(node, range, orr_client_parked_at(node, client))) {
+        return false;
+    }
+    if (!orr_quiesce_park(node, client)) {
+        orr_reply_error(context->reply, ERROR_MEMBER_KEYS);
+    }
+    return true;
+}
+
 bool
 orr_cluster_awaits_old_keys(OrrCommandContext *context, OrrSlotRange range)
 {
     OrrNode *node = orr_command_node(context);
+    bool has_foreign = false;
 
     for (uint16_t slot = range.first; slot <= range.last; slot++) {
         if (has_old_keys(node, slot)) {
@@ -220,8 +241,9 @@ orr_cluster_awaits_old_keys(OrrCommandContext *context, OrrSlotRange range)
             awaits_drops(context, slot)) {
             return true;
         }
+        has_foreign |= orr_node_is_foreign(node, slot);
     }
-    return false;
+    return has_foreign && awaits_members(context, range);
 }
 
 /* A failed node may have missed the end of an earlier move, and would serve that copy. */

@@ -103,9 +103,10 @@ typedef struct OrrEraKind {
     bool (*stop_writes)(OrrNode *node, OrrTime until);
     /* Tells whether that member has confirmed all writes that the node must pass on. */
     OrrSharing (*handed_to)(const OrrNode *node, const OrrId *member);
-    /* True if this node has all that the member had at that time. Only a kind that merges has
-     * this function. */
-    bool (*has_writes_of)(const OrrNode *node, const OrrId *member, OrrTime until_ns);
+    /* True if no member has keys of those slots in the range that are another shard's. Only
+     * answers after `since_ns` count, and the call asks for them. It is NULL unless the kind
+     * merges. */
+    bool (*has_no_strays)(OrrNode *node, OrrSlotRange range, OrrTime since_ns);
     /* False, with an error in `reply`: a member is out of reach that may still take writes to
      * the shard's slots. NULL: a lease rules that out. */
     bool (*reaches_writers)(const OrrNode *node, OrrReply *reply);

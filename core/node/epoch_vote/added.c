@@ -177,10 +177,6 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
         } else if (may_be_added(node, (uint16_t)slot, &before.shard, is_doubtful)) {
             orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;
-            if (!orr_node_is_primary(node) && node->life == ORR_LIFE_UP &&
-                orr_keyspace_count_slot(node->keyspace, (uint16_t)slot) > 0) {
-                orr_vote_state(node)->old_keys_at = node->now.mono_ns;
-            }
         }
     }
     if (adds) {
@@ -216,9 +212,6 @@ orr_added_restore(OrrNode *node, OrrBytes facts)
         orr_slot_set_add_range(&node->slots.added, fact.slots.range);
     }
     node->context.holds_slots = node->slots.added.count > 0;
-    if (node->context.holds_slots) { /* A primary may have begun the hold as a replica. */
-        orr_vote_state(node)->old_keys_at = MAX(node->now.mono_ns, 1);
-    }
     restart_wait(node);
 }
 
@@ -327,39 +320,6 @@ must_outbid_later(const OrrNode *node)
            !orr_node_leads(node) && has_silent_member(node);
 }
 
-static bool
-has_keys_of_held_slots(const OrrNode *node)
-{
-    uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0);
-
-    while (slot < ORR_SLOT_COUNT && !orr_slot_set_has(&node->slots.added, slot)) {
-        slot = orr_keyspace_next_slot(node->keyspace, slot + 1);
-    }
-    return slot < ORR_SLOT_COUNT;
-}
-
-/* Under lww the primary deletes the keys of a slot that was taken. When the slot returns, a
- * member that still has keys of it may lack those deletes. */
-static bool
-may_lack_deletes(OrrNode *node)
-{
-    const OrrMember *self = orr_node_self(node);
-    OrrTime since_ns = orr_vote_state(node)->old_keys_at;
-    bool has_all = true;
-
-    if (since_ns == 0 || !node->era.kind->merges ||
-        (orr_node_is_primary(node) && !has_keys_of_held_slots(node))) {
-        return false;
-    }
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && orr_member_counts(mate) && mate->role != ORR_ROLE_WITNESS &&
-            (orr_member_is_primary(mate) || orr_node_is_primary(node))) {
-            has_all &= node->era.kind->has_writes_of(node, &mate->id, since_ns);
-        }
-    }
-    return !has_all;
-}
-
 void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
@@ -377,8 +337,7 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     has_waited = (knows_members && !has_rival(node) && !must_outbid_later(node)) ||
                  is_served_by_primary(node) ||
                  (has_lease && node->now.mono_ns >= orr_vote_state(node)->added_until);
-    if (has_waited && !may_lack_deletes(node) && outbid_silent_rivals(node, out)) {
-        orr_vote_state(node)->old_keys_at = 0;
+    if (has_waited && outbid_silent_rivals(node, out)) {
         node->slots.added = (OrrSlotSet){0};
         note_change(node);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);

@@ -58,7 +58,6 @@ typedef struct OrrVoteState {
     OrrAccordRequest accord;
     OrrHeirs heirs;
     OrrTime added_until; /* added.c: the end of the wait for rivals */
-    OrrTime old_keys_at; /* This member then had keys of a slot that it holds; or 0. */
     OrrTime skipped_at;  /* added.c: when this primary skipped the epochs of rivals; or 0 */
 
     OrrTime

@@ -110,10 +110,27 @@ handed_to(const OrrNode *node, const OrrId *member)
     return ORR_SHARING_UNDER_WAY;
 }
 
+/* The primary deletes the keys of a slot that was taken, and clients may then delete them at
+ * the new owner. A member that lacks the primary's deletes would bring those keys back. */
 static bool
-has_writes_of(const OrrNode *node, const OrrId *member, OrrTime until_ns)
+has_no_strays(OrrNode *node, OrrSlotRange range, OrrTime since_ns)
 {
-    return orr_lww_has_writes_of(node->lww.machine, member, until_ns);
+    OrrLww *machine = node->lww.machine;
+    const OrrKeyspace *store = orr_lww_store(machine);
+    bool has_none = orr_lww_has_writes_until(machine, since_ns);
+
+    for (uint32_t at = orr_keyspace_next_slot(store, range.first); has_none && at <= range.last;
+         at = orr_keyspace_next_slot(store, at + 1)) {
+        uint16_t slot = (uint16_t)at;
+
+        has_none = !orr_node_is_foreign(node, slot) ||
+                   (orr_keyspace_count_slot(node->keyspace, slot) == 0 &&
+                    orr_lww_is_slot_shared(machine, slot));
+    }
+    if (!has_none) {
+        orr_lww_hurry(machine, orr_node_lww_now(node));
+    }
+    return has_none;
 }
 
 /* A member that is cut off keeps accepting writes to the slots that it knows. */
@@ -314,7 +331,7 @@ const OrrEraKind orr_era_lww = {
     .begin_leave = begin_leave,
     .stop_writes = orr_era_stop_writes,
     .handed_to = handed_to,
-    .has_writes_of = has_writes_of,
+    .has_no_strays = has_no_strays,
     .reaches_writers = reaches_writers,
     .summarize = summarize,
     .list_missing = orr_era_list_missing,

@@ -141,8 +141,13 @@ test_slots_stay_while_a_member_is_away(void)
     }
     T_STR_EQ(say(box, 1, "CLUSTER DELSLOTS 16383"), "OK");
     box_run(box, SECOND);
-    T_STR_EQ(say(box, 0, "CLUSTER ADDSLOTS 16383"), "OK");
+    (void)say(box, 0, "CLUSTER ADDSLOTS 16383");
+    box_run(box, 3 * SECOND);
+    T_HAS(heard(box), "TRYAGAIN A member may have old keys");
     heal(box);
+    (void)say(box, 0, "MULTI;CLUSTER ADDSLOTS 16383;EXEC");
+    box_run(box, SECOND / 5);
+    T_STR_EQ(heard(box), "OK QUEUED OK");
     T_STR_EQ(say(box, 0, "CLUSTER DELSLOTS 0"), "OK");
 
     id = g_strdup(say(box, 2, "CLUSTER MYID"));
