@@ -135,23 +135,43 @@ list_from_keyspace(Listing *listing)
     }
 }
 
+static void
+keep_encoded(OrrReplication *self, OrrBytes encoded)
+{
+    self->deletes.limit = MAX(self->deletes.limit, self->backlog.limit / DELETES_SHARE);
+    orr_backlog_append(&self->deletes, encoded);
+}
+
+static void
+keep_delete(OrrReplication *self, const OrrRecord *record)
+{
+    g_autofree uint8_t *copy = g_malloc(orr_record_size(record));
+
+    keep_encoded(self, orr_bytes(copy, orr_record_encode(record, copy)));
+}
+
 void
 orr_losses_keep_deletes(OrrReplication *self, OrrBytes encoded)
 {
     OrrRecord record;
 
-    self->deletes.limit = MAX(self->deletes.limit, self->backlog.limit / DELETES_SHARE);
     if (orr_backlog_record_kind(encoded) != ORR_RECORD_GROUP) {
-        orr_backlog_append(&self->deletes, encoded);
+        keep_encoded(self, encoded);
         return;
     }
     while (orr_record_next(&encoded, &record) == ORR_OK) {
         if (orr_sync_is_delete(record.kind)) {
-            g_autofree uint8_t *copy = g_malloc(orr_record_size(&record));
-
-            orr_backlog_append(&self->deletes,
-                               orr_bytes(copy, orr_record_encode(&record, copy)));
+            keep_delete(self, &record);
         }
+    }
+}
+
+void
+orr_replication_note_missed_delete(OrrReplication *self, const OrrRecord *record)
+{
+    if (self->role == ORR_REPLICATION_LEADING && self->took_over_blindly &&
+        !orr_id_is_none(&self->replaced)) {
+        keep_delete(self, record);
     }
 }
 

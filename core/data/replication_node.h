@@ -37,6 +37,9 @@ void orr_replication_expect_replicas(OrrReplication *self);
  * push the replicas out of it, until orr_replication_expect_replicas() finds that these have
  * them. */
 void orr_replication_expect_import(OrrReplication *self);
+/* A client has deleted a key or field that this primary lacks. If the replaced primary may have
+ * it and bring it back, orr_replication_lose_deletes() will list that delete, too. */
+void orr_replication_note_missed_delete(OrrReplication *self, const OrrRecord *record);
 typedef bool (*OrrSlotTest)(const void *context, uint16_t slot);
 /* Lists the deletes from before `epoch` that this node still knows of, in the slots
  * for which `is_lost` is true. */

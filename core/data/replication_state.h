@@ -98,7 +98,9 @@ struct OrrReplication {
     size_t chunk_used;
     size_t chunk_room;
     OrrSyncHistory syncs;
-    OrrId replaced; /* the previous primary, until it asks for data; or none */
+    OrrId replaced;         /* the previous primary, until it asks for data; or none */
+    bool took_over_blindly; /* The node did not know the age of its data when it replaced that
+                               one. */
 
     /* following */
     Asking asking;

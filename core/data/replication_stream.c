@@ -68,6 +68,7 @@ stream_lead(OrrReplication *self, OrrNow now, uint64_t epoch, uint64_t start_off
         orr_primary_flush(self, now, false, out);
     } else {
         self->replaced = self->role == ORR_REPLICATION_FOLLOWING ? self->primary : ORR_ID_NONE;
+        self->took_over_blindly = self->in_sync_ns < 0;
         self->in_sync_ns = -1; /* it says nothing about the data of a later primary */
         stream_rest(self);
     }

@@ -1,4 +1,5 @@
 /* client_run.c - one command: may it run at all, running it, and what is counted of it. */
+#include "data/replication_node.h"
 #include "node/clients/client.h"
 #include "node/clients/client_large.h"
 #include "node/clients/era_commands.h"
@@ -128,6 +129,32 @@ is_error(const OrrNode *node, size_t at)
     return reply.size > 0 && reply.data[0] == '-';
 }
 
+/* Another node may have the keys or fields, and bring them back. */
+static void
+note_missed_deletes(OrrNode *node, const OrrCommandContext *context)
+{
+    const OrrCommand *command = context->command;
+    size_t first = (size_t)command->first_key;
+    bool of_fields = strcmp(command->name, "hdel") == 0;
+
+    orr_node_note_deletion(node, context->slot, context->args[first]);
+    if (!of_fields && strcmp(command->name, "del") != 0 &&
+        strcmp(command->name, "unlink") != 0) {
+        return; /* Under lww no other command deletes what its member lacks. */
+    }
+    for (size_t i = first + of_fields; i < context->arg_count; i++) {
+        OrrRecord record = {.kind = of_fields ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_DELETE,
+                            .version = orr_node_next_version(node),
+                            .wall_ms = node->context.cluster_ms,
+                            .key = context->args[of_fields ? first : i],
+                            .field = of_fields ? context->args[i] : ORR_BYTES_EMPTY};
+
+        if (record.key.size + record.field.size <= ORR_KEY_SIZE_MAX) {
+            orr_replication_note_missed_delete(node->replication, &record);
+        }
+    }
+}
+
 void
 orr_client_call(OrrNode *node, OrrCommandContext *context)
 {
@@ -183,7 +210,7 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
         orr_tracking_note_read(node, context);
     }
     if (G_UNLIKELY(context->deleted_nothing)) {
-        orr_node_note_deletion(node, context->slot, context->args[command->first_key]);
+        note_missed_deletes(node, context);
     }
     client->commands++;
     node->statistics.commands_processed++;

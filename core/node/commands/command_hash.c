@@ -217,6 +217,8 @@ run_hdel(OrrCommandContext *context)
         if (status == ORR_OK) {
             orr_emit_delete_field(context, value.slot, context->args[1], context->args[i]);
             deleted++;
+        } else {
+            context->deleted_nothing = true;
         }
     }
     orr_reply_integer(context->reply, deleted);

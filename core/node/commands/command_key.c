@@ -18,6 +18,8 @@ run_del(OrrCommandContext *context)
         if (orr_find(context, context->args[i], &value) == ORR_OK) {
             orr_emit_delete(context, value.slot, context->args[i]);
             deleted++;
+        } else {
+            context->deleted_nothing = true;
         }
     }
     orr_reply_integer(context->reply, deleted);

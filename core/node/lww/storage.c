@@ -327,6 +327,10 @@ orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_KEYSPACE_SLOTS - 1},
                                   0, out);
         orr_replication_lose_deletes(node->replication, UINT64_MAX, is_any_slot, NULL, out);
+        if (node->context.data_epoch >
+            era->epoch) { /* A restart forgets deletes that found nothing. */
+            orr_replication_lose_unknown(node->replication);
+        }
     } else if (node->lww.inside->filling) {
         orr_node_list_replaced_writes(node, out);
     }
