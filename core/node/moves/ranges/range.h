@@ -277,6 +277,8 @@ void orr_stream_allow(OrrRangeStream *stream, uint64_t keys, uint64_t bytes);
 bool orr_stream_copy(OrrNode *node, OrrRangeStream *stream);
 /* A record for one of the slots is about to be applied. */
 void orr_stream_add_write(OrrNode *node, OrrRangeStream *stream, const OrrRecord *record);
+/* Before the pause: adds the expiries that renewals under lww have held back. */
+void orr_stream_add_deferred(const OrrNode *node, OrrRangeStream *stream);
 /* Sends what the window permits; with `hurry` also a chunk that is not full. */
 void orr_stream_send(OrrNode *node, OrrRangeStream *stream, bool hurry);
 /* Has the target say which chunks it has. */

@@ -157,6 +157,7 @@ static void
 pause_writes(OrrNode *node, OrrRangeMove *move)
 {
     move->out.paused_at = node->now.mono_ns;
+    orr_stream_add_deferred(node, move->out.stream);
     enter_sync(node, move, ORR_RANGE_PAUSED);
     if (!move->merges || !move->listed) {
         orr_range_list(node, move);

@@ -8,8 +8,11 @@
  * starve the copy, and clients wait if they write faster than the target applies. A large value
  * is not copied into the queue: the chunk holds a reference, which later writes do not change.
  */
+#include "data/keyspace_sample.h"
 #include "node/data/large.h"
 #include "node/moves/ranges/range.h"
+
+#include <orrery/slots.h>
 
 #define WINDOW_MIN                                                                             \
     (128u << 10) /* bytes of the copy in the queues; writes get twice as many                  \
@@ -19,6 +22,8 @@
 #define LARGE_NUMBER 1u     /* large values go one after the other, so one number serves all */
 #define DELAY_MAX_MS 30000  /* A record is expected to reach the target within this time. */
 #define CLOCK_SLACK_MS 5000 /* The clock of the target may be this far ahead. */
+#define RESENT_SIZE_MAX 4096u /* A renewal may send a key of this size again and again. */
+#define SAMPLED_FIELDS 32u
 
 typedef struct Chunk {
     GByteArray *body;
@@ -47,6 +52,10 @@ struct OrrRangeStream {
     uint32_t last_slot;
     uint64_t keys_end; /* the allowance ends when the view has these counts */
     uint64_t bytes_end;
+    /* Under lww the target has these keys, each a GBytes, without their expiry until the pause.
+     */
+    GTree *deferred;
+    size_t deferred_size; /* Their expiries take so many bytes, at most one window. */
 };
 
 static void
@@ -57,6 +66,13 @@ free_chunk(gpointer data)
     g_byte_array_unref(chunk->body);
     orr_blob_unref(chunk->blob);
     g_free(chunk);
+}
+
+static gint
+compare_keys(gconstpointer one, gconstpointer other, gpointer unused)
+{
+    (void)unused;
+    return g_bytes_compare(one, other);
 }
 
 OrrRangeStream *
@@ -70,6 +86,7 @@ orr_stream_new(const OrrNode *node, OrrRangeMove *move, bool paced)
     stream->cursor = orr_keyspace_cursor(move->view.slots[0].first, move->view.slots[0].last);
     stream->last_hash = g_byte_array_new();
     stream->last_slot = ORR_SLOT_COUNT;
+    stream->deferred = g_tree_new_full(compare_keys, NULL, (GDestroyNotify)g_bytes_unref, NULL);
     stream->keys_end = stream->bytes_end = paced ? 0 : ORR_RANGE_UNLIMITED;
     return stream;
 }
@@ -80,6 +97,7 @@ orr_stream_free(OrrRangeStream *stream)
     g_queue_clear_full(&stream->waiting, free_chunk);
     g_queue_clear_full(&stream->sent, free_chunk);
     g_byte_array_unref(stream->last_hash);
+    g_tree_unref(stream->deferred);
     g_free(stream);
 }
 
@@ -148,15 +166,29 @@ add(OrrRangeStream *stream, const OrrRecord *record, OrrBlob *blob, bool is_writ
     view->pending_bytes += size;
 }
 
+static bool
+is_deferred(const OrrRangeStream *stream, OrrBytes key)
+{
+    g_autoptr(GBytes) name =
+        stream->deferred_size > 0 ? g_bytes_new_static(key.data, key.size) : NULL;
+
+    return name != NULL && g_tree_lookup(stream->deferred, name) != NULL;
+}
+
 /* One message with a large value could outlast the node timeout on a slow link. */
 static void
 add_in_pieces(OrrRangeStream *stream, const OrrRecord *record, OrrBlob *blob, bool is_write)
 {
+    OrrRecord sent = *record;
+
+    if (is_deferred(stream, record->key)) {
+        sent.expire_ms = ORR_EXPIRE_NEVER;
+    }
     if (record->value.size <= ORR_RANGE_CHUNK_SIZE) {
-        add(stream, record, NULL, is_write);
+        add(stream, &sent, NULL, is_write);
     } else {
         blob = orr_large_blob_of(blob, record->value);
-        add(stream, record, blob, is_write);
+        add(stream, &sent, blob, is_write);
         orr_blob_unref(blob);
     }
 }
@@ -256,16 +288,78 @@ add_field(const OrrValue *field, void *context)
     return true;
 }
 
-/* lww reports a new expiry of a string as a write of the whole value. */
+/* True if the record changes at most the expiry of its key, which is then in `old`. lww may
+ * report that as a write of the whole string, or of each field. */
 static bool
-keeps_string(const OrrRecord *record, const OrrValue *old)
+only_renews(const OrrNode *node, const OrrRecord *record, OrrValue *old)
 {
-    return record->kind == ORR_RECORD_STRING && old->type == ORR_KEY_STRING &&
-           orr_bytes_equal(record->value, old->value);
+    OrrValue field;
+
+    if (orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, old) !=
+        ORR_OK) {
+        return false;
+    }
+    if (record->kind == ORR_RECORD_HASH_FIELD) {
+        return orr_keyspace_get_field(node->keyspace, record->slot, record->key, record->field,
+                                      ORR_ANY_TIME, &field) == ORR_OK &&
+               field.field_expire_ms == record->field_expire_ms &&
+               orr_bytes_equal(field.value, record->value);
+    }
+    return record->kind == ORR_RECORD_EXPIRE ||
+           (record->kind == ORR_RECORD_STRING && old->type == ORR_KEY_STRING &&
+            orr_bytes_equal(record->value, old->value));
+}
+
+static OrrRecord
+expiry_of(uint16_t slot, OrrBytes key, OrrVersion version, int64_t expire_ms)
+{
+    return (OrrRecord){.kind = ORR_RECORD_EXPIRE,
+                       .slot = slot,
+                       .version = version,
+                       .key = key,
+                       .expire_ms = expire_ms};
+}
+
+/* Returns false if the key is small, or if too many expiries wait for the pause already. */
+static bool
+defer_expiry(const OrrNode *node, OrrRangeStream *stream, const OrrRecord *record)
+{
+    OrrRecord expiry = expiry_of(record->slot, record->key, record->version, INT64_MAX);
+    size_t size = stream->deferred_size + orr_record_size(&expiry);
+
+    if (size > stream->window ||
+        orr_keyspace_sample_memory(node->keyspace, record->slot, record->key, SAMPLED_FIELDS) <=
+            RESENT_SIZE_MAX) {
+        return false;
+    }
+    stream->deferred_size = size;
+    g_tree_insert(stream->deferred, g_bytes_new(record->key.data, record->key.size), stream);
+    return true;
+}
+
+void
+orr_stream_add_deferred(const OrrNode *node, OrrRangeStream *stream)
+{
+    for (GTreeNode *at = g_tree_node_first(stream->deferred); at != NULL;
+         at = g_tree_node_next(at)) {
+        GBytes *name = g_tree_node_key(at);
+        OrrBytes key = orr_bytes(g_bytes_get_data(name, NULL), g_bytes_get_size(name));
+        uint16_t slot = orr_slot_of_key(key);
+        OrrValue value;
+
+        if (orr_keyspace_get(node->keyspace, slot, key, ORR_ANY_TIME, &value) == ORR_OK) {
+            OrrRecord expiry = expiry_of(slot, key, value.version, value.expire_ms);
+
+            add(stream, &expiry, NULL, true);
+        }
+    }
+    g_tree_remove_all(stream->deferred);
+    stream->deferred_size = 0;
 }
 
 /* Under lww the target ends a key at its deadline, also in a hidden slot. A renewal that may
- * arrive later than that brings the data again. */
+ * arrive later than that brings the data again. A large key then goes without its expiry, so
+ * that further renewals send nothing. */
 static void
 add_merged_write(const OrrNode *node, OrrRangeStream *stream, const OrrRecord *record)
 {
@@ -273,27 +367,30 @@ add_merged_write(const OrrNode *node, OrrRangeStream *stream, const OrrRecord *r
     bool is_expiry = record->kind == ORR_RECORD_EXPIRE;
     OrrValue old;
 
-    if ((!is_expiry && record->value.size <= ORR_RANGE_CHUNK_SIZE) ||
-        orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &old) !=
-            ORR_OK) {
+    if (!only_renews(node, record, &old)) {
         add_in_pieces(stream, record, NULL, true);
         return;
     }
+    if (is_deferred(stream, record->key)) {
+        return;
+    }
     int64_t due_ms = old.expire_ms != ORR_EXPIRE_NEVER ? old.expire_ms : INT64_MAX;
+    bool is_near = due_ms < node->context.cluster_ms + DELAY_MAX_MS;
+    bool defers = is_near && defer_expiry(node, stream, record);
 
-    if (due_ms >= node->context.cluster_ms + DELAY_MAX_MS &&
-        (is_expiry || keeps_string(record, &old))) {
+    if (!is_near &&
+        (is_expiry || (old.type == ORR_KEY_STRING && old.value.size > ORR_RANGE_CHUNK_SIZE))) {
+        OrrRecord expiry =
+            expiry_of(record->slot, record->key, record->version, record->expire_ms);
         Chunk *chunk;
 
-        renewal.record.kind = ORR_RECORD_EXPIRE;
-        renewal.record.value = ORR_BYTES_EMPTY;
-        add(stream, &renewal.record, NULL, true);
+        add(stream, &expiry, NULL, true);
         chunk = g_queue_peek_tail(&stream->waiting);
         chunk->due_ms = MIN(chunk->due_ms, due_ms);
         return;
     }
     add_in_pieces(stream, record, NULL, true);
-    if (is_expiry) {
+    if (old.type == ORR_KEY_HASH && (is_expiry || defers)) {
         renewal.record.kind = ORR_RECORD_HASH_FIELD;
         (void)orr_keyspace_scan_fields(node->keyspace, record->slot, record->key, 0, SIZE_MAX,
                                        add_field, &renewal);

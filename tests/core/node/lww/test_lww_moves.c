@@ -318,6 +318,37 @@ test_a_late_renewal_keeps_the_hash(void)
     box_free(box);
 }
 
+/* Large keys with a sliding expiry are not sent with each renewal, and arrive with the last
+ * one. */
+static void
+test_renewals_do_not_repeat_large_keys(void)
+{
+    Box *box = boot(2, raft_settings());
+    g_autofree char *large = g_strnfill(20000, 'x');
+    g_autofree char *deadlines = NULL;
+
+    isolate(box, 4); /* The move waits for this member. */
+    (void)say(box, 0, "MSET {b}s %s {b}ends %s", large, large);
+    (void)say(box, 0, "HSET {b}h f %s;HSET {b}soon f %s", large, large);
+    (void)order(box, 0, 1);
+    for (int i = 0; i < 30; i++) {
+        T_STR_EQ(
+            say(box, 2, "EXPIRE {b}s 9;EXPIRE {b}h 9;PEXPIRE {b}soon 900;PEXPIRE {b}ends 900"),
+            "1 1 1 1");
+        box_run(box, 100 * MS);
+    }
+    T_TRUE(last_move(box, 0)->write_bytes < 5 * 20000);
+    T_STR_EQ(say(box, 0, "HSET {b}h g 1;PERSIST {b}soon"), "1 1");
+    deadlines = g_strdup(say(box, 0, "PEXPIRETIME {b}s;PEXPIRETIME {b}h"));
+    box_heal(box);
+    run(box, 5 * SECOND);
+
+    T_IN_SHARD(box, 1, "PEXPIRETIME {b}s;PEXPIRETIME {b}h", deadlines);
+    T_IN_SHARD(box, 1, "STRLEN {b}s;HLEN {b}h;HSTRLEN {b}soon f;TTL {b}soon;TTL {b}ends",
+               "20000 2 20000 -1 -2");
+    box_free(box);
+}
+
 /* Other caches also delete a key that the source's primary has evicted. */
 static void
 test_evicted_keys_do_not_stay_behind(void)
@@ -588,6 +619,7 @@ static const Test TESTS[] = {
     TEST(test_the_target_has_synced_everywhere),
     TEST(test_the_target_needs_all_members),
     TEST(test_a_late_renewal_keeps_the_hash),
+    TEST(test_renewals_do_not_repeat_large_keys),
     TEST(test_evicted_keys_do_not_stay_behind),
     TEST(test_late_writes_merge_before_the_move),
     TEST(test_a_moved_counter_still_counts),
