@@ -282,8 +282,8 @@ find_hash(const OrrNode *node, const Part *part, OrrValue *hash)
            hash->type == ORR_KEY_HASH;
 }
 
-/* In a cache, a hash that the policy never evicts counts as a new one if its sender does not
- * answer. Any other part that must stay is hidden until a mate or a comparison completes it. */
+/* A part that the policy does not let go stays hidden until a mate or a comparison completes
+ * it. That holds for a hash without an expiry, too: it may have had one when it was evicted. */
 static void
 evict_part(OrrNode *node, Part *part)
 {
@@ -296,8 +296,7 @@ evict_part(OrrNode *node, Part *part)
                (part->is_last || evicts_all_keys(node) || hash.expire_ms != ORR_EXPIRE_NEVER)) {
         ends = orr_node_lww_evict(node, part->key);
     } else {
-        bool is_new = is_cache(node) && part->stage == STAGE_ASKED && part->retries == 0;
-        OrrStatus status = is_new ? ORR_OK : fetch_rest(node, part);
+        OrrStatus status = fetch_rest(node, part);
 
         ends = status == ORR_OK;
         if (status == ORR_REFUSED && part->due_at <= node->now.mono_ns) {

@@ -20,9 +20,10 @@ await(Box *box, size_t index, const char *commands, const char *prefix)
 
 /* Node 0 has evicted the hash h. It gets only the third field before node 1 falls silent. */
 static Box *
-boot_with_a_part(OrrEviction policy, bool has_other_copy)
+boot_with_a_part(OrrEviction policy, bool has_other_copy, const char *first)
 {
     OrrSettings settings = lww_settings();
+    g_autofree char *commands = g_strconcat(first, "\nHDEL h gone\nHSET h c 3", NULL);
     OrrVersioned field;
     Box *box;
 
@@ -32,7 +33,7 @@ boot_with_a_part(OrrEviction policy, bool has_other_copy)
     (void)say(box, 1, "HSET h a 1 b 2 gone 0;EXPIRE h 900");
     box_run(box, 4 * SECOND);
     evict(box, 0, "h");
-    (void)box_command(box, 1, "HDEL h gone\nHSET h c 3");
+    (void)box_command(box, 1, commands);
     for (size_t i = 0; i < 3; i += 2) {
         while (orr_lww_get_field(orr_node_lww(box->nodes[i].node), orr_bytes_of_string("h"),
                                  orr_bytes_of_string("c"), &field) != ORR_OK) {
@@ -53,8 +54,8 @@ static void
 test_a_part_stays_hidden_without_an_answer(void)
 {
     for (int evicts = 0; evicts < 2; evicts++) {
-        Box *box =
-            boot_with_a_part(evicts ? ORR_EVICTION_VOLATILE_LRU : ORR_EVICTION_NONE, false);
+        Box *box = boot_with_a_part(evicts ? ORR_EVICTION_VOLATILE_LRU : ORR_EVICTION_NONE,
+                                    false, "PING");
 
         box_run(box, 5 * SECOND);
         T_HAS(await(box, 0, "HLEN h", ""), evicts ? "0" : "-TRYAGAIN");
@@ -65,12 +66,27 @@ test_a_part_stays_hidden_without_an_answer(void)
     }
 }
 
+/* A hash has lost its expiry since it was evicted. So it looks like a new one, but is a part.
+ */
+static void
+test_a_part_without_an_expiry_stays_hidden(void)
+{
+    Box *box = boot_with_a_part(ORR_EVICTION_VOLATILE_LRU, false, "PERSIST h");
+
+    box_run(box, 5 * SECOND);
+    T_HAS(await(box, 0, "HLEN h", ""), "-TRYAGAIN");
+    heal(box);
+
+    T_STR_EQ(await(box, 0, "HLEN h", ""), "3");
+    box_free(box);
+}
+
 /* A third member has the whole hash, so nobody waits for the silent sender. */
 static void
 test_another_member_completes_a_part(void)
 {
     for (int restarts = 0; restarts < 2; restarts++) {
-        Box *box = boot_with_a_part(ORR_EVICTION_NONE, true);
+        Box *box = boot_with_a_part(ORR_EVICTION_NONE, true, "PING");
 
         if (restarts) {
             box_run(box, 100 * MS);
@@ -88,7 +104,7 @@ static void
 test_a_part_can_be_deleted(void)
 {
     for (int flushes = 0; flushes < 2; flushes++) {
-        Box *box = boot_with_a_part(ORR_EVICTION_NONE, true);
+        Box *box = boot_with_a_part(ORR_EVICTION_NONE, true, "PING");
 
         (void)await(box, 0, flushes ? "FLUSHALL" : "DEL h", "");
         box_run(box, 3 * SECOND);
@@ -107,7 +123,7 @@ static void
 test_a_command_fetches_no_part(void)
 {
     for (int writes = 0; writes < 2; writes++) {
-        Box *box = boot_with_a_part(ORR_EVICTION_NONE, false);
+        Box *box = boot_with_a_part(ORR_EVICTION_NONE, false, "PING");
 
         if (writes) {
             T_HAS(await(box, 2, "RENAME h {h}2", ""), "-");
@@ -161,6 +177,7 @@ test_a_transaction_fetches_all_keys_or_fails(void)
 
 static const Test TESTS[] = {
     TEST(test_a_part_stays_hidden_without_an_answer),
+    TEST(test_a_part_without_an_expiry_stays_hidden),
     TEST(test_another_member_completes_a_part),
     TEST(test_a_part_can_be_deleted),
     TEST(test_a_command_fetches_no_part),
