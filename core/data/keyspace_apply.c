@@ -277,6 +277,18 @@ orr_keyspace_apply(OrrKeyspace *keyspace, const OrrRecord *record)
 }
 
 void
+orr_keyspace_apply_or_abort(OrrKeyspace *keyspace, const OrrRecord *record)
+{
+    while (G_UNLIKELY(orr_keyspace_apply(keyspace, record) == ORR_FULL)) {
+        if (!orr_keyspace_make_room(keyspace)) {
+            g_assertion_message(G_LOG_DOMAIN, __FILE__, __LINE__, G_STRFUNC,
+                                "this node holds 16 GiB of small entries and stops; "
+                                "move slots to other shards");
+        }
+    }
+}
+
+void
 orr_keyspace_replay(OrrKeyspace *keyspace, const OrrRecord *record)
 {
     keyspace->is_replaying = !keyspace->keep_deleted;

@@ -9,5 +9,7 @@
 void orr_keyspace_replay(OrrKeyspace *keyspace, const OrrRecord *record);
 /* Frees removed entries until a record fits. Returns false if 16 GiB are still in use. */
 bool orr_keyspace_make_room(OrrKeyspace *keyspace);
+/* Applies a record that must not be lost. Aborts with a message if no room can be made. */
+void orr_keyspace_apply_or_abort(OrrKeyspace *keyspace, const OrrRecord *record);
 
 #endif

@@ -259,12 +259,7 @@ apply(OrrReplication *self, OrrKeyspace *keyspace, OrrBytes records)
             if (self->before_apply != NULL && keyspace == self->config.keyspace) {
                 self->before_apply(&record, self->config.sink.context);
             }
-            if (!orr_keyspace_make_room(keyspace)) { /* The replica is out of memory. */
-                g_assertion_message(G_LOG_DOMAIN, __FILE__, __LINE__, G_STRFUNC,
-                                    "this replica holds 16 GiB of small entries and stops; "
-                                    "move slots to other shards");
-            }
-            (void)orr_keyspace_apply(keyspace, &record); /* stale or absent: as it should be */
+            orr_keyspace_apply_or_abort(keyspace, &record);
         }
     }
     return records.size - rest.size;

@@ -2,6 +2,7 @@
 #include "lww/evict.h"
 
 #include "base/xxh3.h"
+#include "data/keyspace_replay.h"
 
 #define HURRY_BEATS 6 /* enough for a write to reach the floor */
 #define PART_FLAG (INT64_C(1) << 46)
@@ -343,7 +344,7 @@ orr_lww_end_part(OrrLww *lww, OrrBytes key)
                             .version = ++lww->version,
                             .key = orr_lww_bytes(lww->key)}; /* The search has filled it. */
 
-        (void)orr_keyspace_apply(lww->store, &record);
+        orr_keyspace_apply_or_abort(lww->store, &record);
         lww->config.sink.store(lww->config.sink.context, &record);
     }
 }

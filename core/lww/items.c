@@ -9,6 +9,7 @@
  * In a node, most strings share their entries with the keyspace of the readers (trailers.h).
  */
 #include "base/xxh3.h"
+#include "data/keyspace_replay.h"
 #include "lww/evict.h"
 #include "lww/member.h"
 #include "lww/spread.h"
@@ -459,7 +460,7 @@ store(OrrLww *self, const OrrLwwName *name, const OrrVersioned *shown)
         record.expire_ms = name->is_field ? orr_lww_part_flag(self, name) : ORR_EXPIRE_NEVER;
     }
     if (shown == NULL || !share(self, &record, shown)) {
-        (void)orr_keyspace_apply(self->store, &record);
+        orr_keyspace_apply_or_abort(self->store, &record);
     }
     return record;
 }

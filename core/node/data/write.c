@@ -1,6 +1,7 @@
 /* write.c - a write's way: a version, the keyspace, the log, the replicas. */
 #include "base/batch.h"
 #include "data/group_parts.h"
+#include "data/keyspace_replay.h"
 #include "node/data/large.h"
 #include "node/data/spread.h"
 #include "node/internal.h"
@@ -94,9 +95,7 @@ apply(OrrNode *node, const OrrRecord *record)
     if (G_UNLIKELY(node->listeners.hear_records)) {
         ORR_TELL_LISTENERS(on_write, node, record);
     }
-    OrrStatus status = orr_keyspace_apply(node->keyspace, record);
-
-    g_assert(status != ORR_FULL); /* The node is out of memory, and must not drop the write. */
+    orr_keyspace_apply_or_abort(node->keyspace, record);
     node->data.save.changes++;
 }
 

@@ -5,6 +5,7 @@
  * of this is logged: recovery converts the same data to the same items.
  */
 #include "base/batch.h"
+#include "data/keyspace_trim.h"
 #include "node/lww/inside.h"
 
 #define AT_ONCE 1000u /* records */
@@ -239,6 +240,14 @@ must_begin_again(const OrrNode *node, const OrrLwwCopy *self)
     return record.kind == ORR_RECORD_DELETE || orr_node_lww_fits(&record);
 }
 
+/* Both forms of the data share one arena. The copy pauses when clients would get OOM, unless
+ * the shard may have changed already. */
+static bool
+lacks_room(const OrrNode *node)
+{
+    return orr_keyspace_is_nearly_full(node->keyspace) && !orr_node_lww_must_begin(node);
+}
+
 void
 orr_prepare_step(OrrNode *node)
 {
@@ -276,8 +285,9 @@ orr_prepare_deadline(const OrrNode *node)
 {
     const OrrLwwCopy *self = node->lww.inside->copy;
 
-    return self != NULL && self->machine != NULL && !self->cursor.done ? self->step_at
-                                                                       : ORR_NEVER;
+    return self != NULL && self->machine != NULL && !self->cursor.done && !lacks_room(node)
+               ? self->step_at
+               : ORR_NEVER;
 }
 
 bool
@@ -294,7 +304,11 @@ orr_prepare_obstacle(const OrrNode *node)
     if (orr_prepare_has_failed(node)) {
         return "a value is too large";
     }
-    return self != NULL && !self->cursor.done ? ORR_ERA_STILL_CONVERTS : NULL;
+    if (self == NULL || self->cursor.done) {
+        return NULL;
+    }
+    return lacks_room(node) ? "the data do not fit into 16 GiB in both forms"
+                            : ORR_ERA_STILL_CONVERTS;
 }
 
 OrrLww *

@@ -1,8 +1,13 @@
 /* Nodes with `replication: lww`: long version vectors, giving up slots, unlisted losses. */
-#include "lww_box.h"
+#include "lww_change_rig.h"
 
+#include "data/keyspace_private.h"
 #include "data/rdb.h"
 #include "lww/member.h"
+
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 static OrrLww *
 machine_of(const Box *box, size_t index)
@@ -447,7 +452,52 @@ test_a_member_that_is_rebuilt_is_no_copy(void)
     box_free(box);
 }
 
+/* A member that has no room for the delete of another one stops, and does not acknowledge it.
+ */
+static void
+test_a_full_member_stops(void)
+{
+    int status = -1;
+    pid_t child = fork();
+
+    if (child == 0) {
+        Box *box = boot(1, lww_settings());
+
+        orr_lww_store(machine_of(box, 1))->store.arena->page_count = ORR_ARENA_PAGES_MAX;
+        (void)signal(SIGABRT, _exit);
+        (void)say(box, 0, "DEL k");
+        _exit(0);
+    }
+
+    T_EQ(waitpid(child, &status, 0), child);
+    T_EQ(WEXITSTATUS(status), SIGABRT);
+}
+
+/* A shard does not change to lww with only a part of its keys. It waits until all of them fit.
+ */
+static void
+test_a_change_to_lww_waits_for_room(void)
+{
+    Box *box = boot_async();
+    OrrArena *arena = orr_node_keyspace(box->nodes[0].node)->store.arena;
+    uint32_t page_count = arena->page_count;
+
+    arena->page_count = ORR_ARENA_PAGES_MAX;
+    all_want(box, true);
+    box_run(box, 3 * SECOND);
+    T_EQ(count_lww(box), 0);
+    T_HAS(say(box, 0, "INFO lww"), "the data do not fit");
+    arena->page_count = page_count;
+    box_run(box, 4 * SECOND);
+
+    T_EQ(count_lww(box), 3);
+    T_EVERYWHERE(box, "GET s;HLEN h", "v 2");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_full_member_stops),
+    TEST(test_a_change_to_lww_waits_for_room),
     TEST(test_a_member_that_is_rebuilt_is_no_copy),
     TEST(test_a_transaction_from_async_is_checked_again),
     TEST(test_an_expiry_of_another_type_is_a_conflict),
