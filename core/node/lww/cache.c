@@ -6,6 +6,7 @@
  * shard, so the node asks only for its expiry.
  */
 #include "base/xxh3.h"
+#include "node/clients/bytes_key.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -121,6 +122,58 @@ orr_node_lww_take_room(OrrNode *node, bool *has_room)
     self->cache.has_verdict = false;
     *has_room = self->cache.has_room;
     return has_verdict;
+}
+
+/* Strays. The primary deletes only its own keys of a slot that has left. The other members may
+ * have more, and would serve them if the slot returned. They evict them, because their maps may
+ * be out of date, and a delete would then take the keys of all members. */
+
+static bool
+copy_key(const OrrValue *value, void *keys)
+{
+    g_ptr_array_add(keys, g_bytes_new(value->key.data, value->key.size));
+    return true;
+}
+
+/* Returns false at the first key that another member still lacks. */
+static bool
+evict_slot(OrrNode *node, uint16_t slot)
+{
+    uint64_t cursor = 0;
+
+    do {
+        g_autoptr(GPtrArray) keys =
+            g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
+
+        cursor = orr_keyspace_scan_slot(node->keyspace, slot, cursor, 1, ORR_ANY_TIME, copy_key,
+                                        keys);
+        for (guint i = 0; i < keys->len; i++) {
+            if (!orr_node_lww_evict(node, orr_bytes_of_key(g_ptr_array_index(keys, i)))) {
+                return false;
+            }
+        }
+    } while (cursor != 0);
+    return true;
+}
+
+void
+orr_lww_cache_evict_strays(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+    uint64_t digest = orr_slotmap_digest(node->context.slotmap);
+    uint32_t slot = self->cache.slots_digest == digest ? self->cache.stray_slot : 0;
+
+    if (slot == ORR_SLOT_COUNT || !is_cache(node) || orr_node_is_primary(node) ||
+        orr_node_lww_lacks_data(node)) {
+        return;
+    }
+    slot = orr_keyspace_next_slot(node->keyspace, slot);
+    while (slot < ORR_SLOT_COUNT &&
+           (!orr_node_is_foreign(node, (uint16_t)slot) || evict_slot(node, (uint16_t)slot))) {
+        slot = orr_keyspace_next_slot(node->keyspace, slot + 1);
+    }
+    self->cache.slots_digest = digest;
+    self->cache.stray_slot = MIN(slot, ORR_SLOT_COUNT);
 }
 
 /* Parts */

@@ -667,6 +667,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
     if (node->lww.machine != NULL) {
         orr_node_lww_follow_disk(node);
+        orr_lww_cache_evict_strays(node);
         orr_lww_forget_sums(node->lww.machine, self->refills);
         orr_lww_doubt_clock(node->lww.machine,
                             orr_cluster_clock_is_in_doubt(&node->context, node->now.mono_ns));

@@ -147,6 +147,8 @@ typedef struct OrrLwwInside {
         OrrTime wait_until; /* commands wait for room until then; 0: there was room */
         bool has_verdict;   /* for the command that is being admitted */
         bool has_room;
+        uint64_t slots_digest; /* The member has last looked for strays in this slot map. */
+        uint32_t stray_slot;   /* It has none in the slots before this one. */
     } cache;
 } OrrLwwInside;
 
@@ -269,6 +271,9 @@ void orr_lww_cache_update(OrrNode *node);
 void orr_lww_cache_clear(OrrNode *node);
 /* Makes room for a command. Returns until when it should wait for more, or 0. */
 OrrTime orr_lww_cache_make_room(OrrNode *node);
+/* At the end of each step: a replica with an eviction policy evicts its keys of other shards'
+ * slots. */
+void orr_lww_cache_evict_strays(OrrNode *node);
 /* An OrrLwwPartFunc for a node. */
 bool orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name);
 bool orr_lww_cache_is_part(const OrrNode *node, OrrBytes key);

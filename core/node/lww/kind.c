@@ -117,7 +117,8 @@ has_no_strays(OrrNode *node, OrrSlotRange range, OrrTime since_ns)
 {
     OrrLww *machine = node->lww.machine;
     const OrrKeyspace *store = orr_lww_store(machine);
-    bool has_none = orr_lww_has_writes_until(machine, since_ns);
+    bool has_none =
+        orr_lww_has_writes_until(machine, since_ns) && orr_lww_fetch_evicted(machine) == ORR_OK;
 
     for (uint32_t at = orr_keyspace_next_slot(store, range.first); has_none && at <= range.last;
          at = orr_keyspace_next_slot(store, at + 1)) {

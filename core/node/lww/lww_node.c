@@ -102,15 +102,18 @@ static void
 on_changed(void *context, const OrrRecord *record)
 {
     OrrNode *node = context;
+    OrrLwwInside *self = node->lww.inside;
 
     if (node->lww.machine != NULL && orr_lww_drops_evicted(node->lww.machine)) {
         list_dropped(node, record);
     }
     orr_expiry_note_first(node, record);
     orr_node_show(node, record);
-    node->lww.inside->has_strays |=
-        (record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
-        (node->life != ORR_LIFE_UP || !orr_node_owns(node, record->slot));
+    if ((record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
+        (node->life != ORR_LIFE_UP || !orr_node_owns(node, record->slot))) {
+        self->has_strays = true;
+        self->cache.stray_slot = MIN(self->cache.stray_slot, record->slot);
+    }
 }
 
 static void
