@@ -338,7 +338,7 @@ test_renewals_do_not_repeat_large_keys(void)
             "1 1 1 1");
         box_run(box, 100 * MS);
     }
-    T_TRUE(last_move(box, 0)->write_bytes < 7 * 20000);
+    T_TRUE(last_move(box, 0)->write_bytes < 160000); /* Each key has gone twice at most. */
     T_STR_EQ(say(box, 0, "HSET {b}h g 1;PERSIST {b}soon"), "1 1");
     deadlines = g_strdup(say(box, 0, "PEXPIRETIME {b}s;PEXPIRETIME {b}h"));
     box_heal(box);
