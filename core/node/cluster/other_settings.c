@@ -13,6 +13,7 @@ enum {
     HAS_OTHER_VOTERS = 1u << 2,
     HAS_UNLIKE_MEMBER = 1u << 3,
     HAS_NEW_MAX_VOTERS = 1u << 4,
+    HAS_OLD_MEMBER = 1u << 5,
 };
 
 static unsigned
@@ -33,6 +34,13 @@ is_other_with_data(const OrrNode *node, const OrrMember *member)
 {
     return member != orr_node_self(node) && member->role != ORR_ROLE_WITNESS &&
            orr_member_counts(member);
+}
+
+/* Releases 0.1.0 and 0.2.0 announce no `hash-slot-by`. */
+static bool
+tells_settings(const OrrMember *member)
+{
+    return (member->capabilities & (ORR_CAN_HASH_BY_KEY | ORR_CAN_HASH_BY_FIELD)) != 0;
 }
 
 /* Earlier releases stored only the number of voters. */
@@ -77,6 +85,38 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     set_bits(node, HAS_OTHER_VOTERS,
              (is_doubtful ? HAS_OTHER_VOTERS : 0) |
                  (is_doubtful || !orr_node_may_lose_data(node) ? HAS_UNLIKE_MEMBER : 0));
+    if ((saved->settings == 0 && saved->voters > 0) || !node->config.settings.bus_extensions) {
+        set_bits(node, HAS_OLD_MEMBER, HAS_OLD_MEMBER);
+    }
+}
+
+bool
+orr_node_has_old_member(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; (node->saved.settings & HAS_OLD_MEMBER) != 0 && i < members->count;
+         i++) {
+        const OrrMember *member = members->list[i];
+
+        if (!tells_settings(member) && is_other_with_data(node, member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+note_release(OrrNode *node, const OrrMember *peer, OrrEffects *out)
+{
+    bool is_old = !tells_settings(peer) && is_other_with_data(node, peer);
+    unsigned bit = is_old || orr_node_has_old_member(node) ? HAS_OLD_MEMBER : 0;
+
+    if (bit != (node->saved.settings & HAS_OLD_MEMBER) &&
+        node->config.settings.bus_extensions) {
+        set_bits(node, HAS_OLD_MEMBER, bit);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
 }
 
 /* A member that has been silent since this node's start counts as unlike if some member was so
@@ -161,7 +201,7 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
 {
     const OrrPulse *pulse = &message->pulse;
     OrrProbe *probe = &peer->probe;
-    bool tells = (peer->capabilities & (ORR_CAN_HASH_BY_KEY | ORR_CAN_HASH_BY_FIELD)) != 0;
+    bool tells = tells_settings(peer);
     bool all_vote = (pulse->more_flags & ORR_PULSE_ALL_VOTE) != 0;
     bool keeps_data = tells && (pulse->more_flags & (ORR_PULSE_IS_CACHE | ORR_PULSE_MERGES)) !=
                                    ORR_PULSE_IS_CACHE;
@@ -174,6 +214,7 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
                                    : probe->has_other_voters);
 
     note_lww(node, peer, message, out);
+    note_release(node, peer, out);
     if (tells && pulse->voters_state == ORR_VOTERS_UNKNOWN) {
         return; /* The pulse lacks its optional fields. */
     }

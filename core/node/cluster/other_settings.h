@@ -19,6 +19,9 @@ void orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage 
 /* True if some member may be no cache, or may count other voters. Its shard may have data that
  * must not be lost, or a lease from a majority that this node does not recognise. */
 bool orr_node_has_unlike_member(const OrrNode *node);
+/* True if a member that can own slots runs 0.1.0 or 0.2.0. A member that has been silent since
+ * this node's start counts, too, unless all had a later release before that start. */
+bool orr_node_has_old_member(const OrrNode *node);
 
 /* True after a start with another `voters`, until orr_node_end_voters_change(). The node has no
  * majority meanwhile: the other members of its shard may still count the previous voters. */

@@ -2,8 +2,12 @@
  *
  * A shard that takes slots from it must then not rely on the end of a lease (added.c). Under
  * raft the log tells that. Otherwise a flag in the probes does, and a voter that has stored the
- * news reports the same map of slots. */
+ * news reports the same map of slots.
+ *
+ * A node of an earlier release would serve such slots at once, so the change waits for its
+ * upgrade. An empty primary whose shard may already run lww cannot wait. */
 #include "membership/tell.h"
+#include "node/cluster/other_settings.h"
 #include "node/lww/inside.h"
 
 #define AGAIN_MIN_NS (5 * ORR_NS_PER_MS)
@@ -62,6 +66,10 @@ orr_era_announce(OrrNode *node, bool continues, OrrEffects *out)
 
     if (node->context.members->voters_named || !has_other_shard(node->context.members)) {
         return true;
+    }
+    if (!self->begins_alone && orr_node_has_old_member(node)) {
+        self->obstacle = "a node of the cluster may run release 0.1.0 or 0.2.0";
+        return false;
     }
     node->context.merges = node->era.announces_lww = true;
     self->announced_at = continues ? self->announced_at : node->now.mono_ns;
