@@ -104,9 +104,9 @@ is_invited(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
     }
 }
 
-/* True if an operator has made this node a cluster of its own, as after CLUSTER RESET. */
+/* True if an operator has given this node slots, as after CLUSTER RESET. */
 static bool
-has_added_slots_alone(const OrrNode *node)
+has_added_slots(const OrrNode *node)
 {
     uint32_t configured = 0;
 
@@ -117,7 +117,7 @@ has_added_slots_alone(const OrrNode *node)
                           orr_slotmap_get(node->context.slotmap, at).version == 1;
         }
     }
-    return orr_node_is_alone(node) && orr_node_self(node)->shard->slot_count > configured;
+    return orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > configured;
 }
 
 /* Returns true after a refusal. A node with seeds may have lost its disk, and then claims the
@@ -129,7 +129,7 @@ refuses_same_slots(OrrNode *node, const OrrAddress *from, const OrrMessage *mess
     char text[96];
     uint32_t slot = ORR_SLOT_COUNT;
 
-    if ((node->config.seed_count == 0 || has_added_slots_alone(node)) &&
+    if ((node->config.seed_count == 0 || has_added_slots(node)) &&
         orr_members_find(node->context.members, &message->sender) == NULL) {
         slot = orr_coverage_conflict(&node->context, &message->pulse);
     }

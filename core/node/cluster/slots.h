@@ -21,6 +21,8 @@ typedef struct OrrSlotsState {
      * with this version or a later one are not served yet. 0: all are served. */
     uint64_t heritage_version;
     OrrSlotSet added; /* These slots are not served yet, because a rival may have added them. */
+    OrrSlotSet contested; /* This primary has lately kept these slots against a rival claim. */
+    OrrTime contested_until;
 } OrrSlotsState;
 
 /* Keys of slots that this shard no longer owns. */

@@ -94,18 +94,33 @@ follow(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     }
 }
 
+/* A move would have taken the keys along. So the rival has not known of this owner, like a node
+ * that got the slot after CLUSTER RESET. If both have keys, they must not contest it for ever.
+ */
+static bool
+defends_keys(const OrrNode *node, uint16_t slot)
+{
+    return orr_keyspace_count_slot(node->keyspace, slot) > 0 && !orr_node_may_lose_data(node) &&
+           !orr_slot_set_has(&node->slots.added, slot) &&
+           !orr_node_is_in_transit(node, slot, NULL) &&
+           !orr_slot_set_has(&node->slots.contested, slot);
+}
+
 /* A rival claim to a slot with which this primary was elected comes from a previous primary
  * that gave the slot away during a partition. The receiver is not serving it yet
  * (move_given.c), so this primary keeps it. Its own claims are above its epoch, so it contests
- * a slot only once. */
+ * a slot only once for that reason. */
 static bool
 keeps_slot(const OrrNode *node, const OrrSlotsRecord *rival, uint16_t slot)
 {
     const OrrShard *own = orr_node_self(node)->shard;
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+    bool was_elected_with = view.version < MIN(rival->version, own->epoch);
 
-    return view.version < rival->version && orr_id_equal(&view.shard, &own->id) &&
-           view.version < own->epoch && !orr_node_awaits_accord(node, slot) &&
+    return orr_id_equal(&view.shard, &own->id) &&
+           orr_claim_beats(rival, &view.shard, view.version) &&
+           (was_elected_with || defends_keys(node, slot)) &&
+           !orr_node_awaits_accord(node, slot) &&
            !orr_node_is_in_transit(node, slot, &rival->shard);
 }
 
@@ -152,14 +167,21 @@ hear_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     if (orr_configured_settle(node, claim, out)) {
         return;
     }
+    if (node->slots.contested.count > 0 && node->now.mono_ns >= node->slots.contested_until) {
+        node->slots.contested = (OrrSlotSet){0};
+    }
     kept = counterclaims(node, claim);
     if (kept != NULL) {
         OrrMapChange change =
             orr_map_slots((const void *)kept->data, kept->len, ORR_MAP_NEW_EPOCH);
 
+        for (size_t i = 0; i < change.claim_count; i++) {
+            orr_slot_set_add_range(&node->slots.contested, change.claims[i].range);
+        }
+        node->slots.contested_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
         (void)orr_claims_decide(node, &change, out);
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL,
-                       "keeps slots that the previous primary had given away", out);
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, "keeps slots that it has not given away",
+                       out);
     }
     follow(node, claim, out);
 }
