@@ -559,6 +559,7 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
         node->role.listed_in = shard->epoch;
         (void)orr_node_list_replaced_writes(node, out);
     }
+    orr_node_drop_abandoned_copy(node, out);
     if (shard->epoch == node->role.followed.epoch &&
         orr_id_equal(&shard->primary, &node->role.followed.primary) &&
         orr_address_compare(&address, &node->role.followed.address) == 0) {

@@ -236,6 +236,34 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
     sync_drops(node, before, out);
 }
 
+void
+orr_node_drop_abandoned_copy(OrrNode *node, OrrEffects *out)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+    const OrrMember *former = NULL;
+
+    if (own->slot_count > 0 || !node->era.kind->streams ||
+        orr_keyspace_count(node->keyspace) == 0) {
+        return;
+    }
+    former = orr_members_find(node->context.members, &own->primary);
+    if (former == NULL || former->shard == own || !orr_member_counts(former)) {
+        return;
+    }
+    for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_keyspace_next_slot(node->keyspace, slot + 1)) {
+        if (!orr_node_is_foreign(node, (uint16_t)slot)) {
+            return;
+        }
+    }
+    if (lists_all_strays(node)) {
+        orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
+                                  out);
+    }
+    orr_persist_data(node->persist, orr_node_change_data(node, out));
+    orr_node_save_identity(node, out);
+}
+
 /* orr_node_drop_strays() deletes the keys of these slots, and lists them unless `wanted`. */
 static void
 note_strays(OrrNode *node, const OrrSlotRange *range, bool wanted)

@@ -61,6 +61,9 @@ bool orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t v
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
+/* A replica lists and drops its keys if other shards own their slots, and its primary has left
+ * for another shard. No primary would ever delete them. */
+void orr_node_drop_abandoned_copy(OrrNode *node, OrrEffects *out);
 /* If this primary has replaced one that it never followed, it lists its keys and deletes of
  * these slots in the ledger. That primary has given the slots away without them. */
 void orr_node_list_other_history(OrrNode *node, const OrrSlotRange *range, OrrEffects *out);
