@@ -54,13 +54,17 @@ common_ancestor(const ModelWrite *a, const ModelWrite *b)
 }
 
 void
-sim_model_note_cache(ModelHost *host)
+sim_model_note_cache(ModelHost *host, const OrrNodeView *view)
 {
-    if (host->cache_term != host->term &&
-        orr_replication_kind(&host->host->config.settings)->may_lose_data) {
+    bool is_cache = orr_replication_kind(&host->host->config.settings)->may_lose_data;
+
+    if (host->cache_term != host->term && (is_cache || host->has_cache_data)) {
         host->cache_term = host->term;
         host->cache_term_ns = host->model->world->now_ns;
     }
+    /* Another setting promises nothing before the node has run with it. */
+    host->has_cache_data = is_cache || (host->has_cache_data && !view->serving &&
+                                        !view->merging && view->role == ORR_ROLE_PRIMARY);
 }
 
 /* A cache may lose anything when a key changes hands, or its node starts again. The model may

@@ -582,7 +582,7 @@ sim_model_look(ModelHost *host)
         host->slots_digest = view.slots_digest;
         host->term++;
     }
-    sim_model_note_cache(host);
+    sim_model_note_cache(host, &view);
     if (!host->has_copy && view.merging && host->wiped_ns > 0 && !has_other_copy(host)) {
         sim_model_risk_shard(host, &view.shard); /* The shard may have run async before. */
     }

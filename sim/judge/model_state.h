@@ -224,7 +224,8 @@ typedef struct ModelHost {
     bool is_forced;         /* an operator has told it to take over whatever it lacks */
     bool was_harmed; /* its disk has lost synced data, and it has not been stepped since */
     SimDiskHarm harm;
-    uint32_t cache_term;   /* This was its last term with `replication: cache`, or 0. */
+    bool has_cache_data;   /* Since it was a cache, it is a primary that has not served. */
+    uint32_t cache_term;   /* This was its last term with the data of a cache, or 0. */
     OrrTime cache_term_ns; /* The model first saw that term then. */
     OrrTime lww_since_ns;
     OrrTime died_ns;
@@ -437,7 +438,7 @@ void sim_model_note_lost_copy(ModelHost *host, bool is_empty);
 
 /* The host has started or become a primary, so as a cache it may have lost keys. */
 void sim_model_begin_term(ModelHost *host);
-void sim_model_note_cache(ModelHost *host);
+void sim_model_note_cache(ModelHost *host, const OrrNodeView *view);
 /* True if the data can be the result of this write, less some parts that have expired. */
 bool sim_model_is_result(const SimModel *model, const ModelWrite *write, const ModelData *data);
 /* Checks the data, and moves the tip of the key to the write that explains it. */

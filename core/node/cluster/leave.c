@@ -231,3 +231,40 @@ orr_node_leave_deadline(const OrrNode *node)
 {
     return node->leaving.until == 0 ? ORR_NEVER : node->leaving.again_at;
 }
+
+bool
+orr_node_may_leave_shard(const OrrNode *node)
+{
+    return !orr_node_is_primary(node) ||
+           (orr_node_self(node)->shard->slot_count == 0 &&
+            orr_keyspace_count(node->keyspace) == 0 && node->transit.holds == NULL);
+}
+
+OrrStatus
+orr_node_prepare_replicate(OrrNode *node, const OrrId *primary, OrrMapChange *change,
+                           OrrEffects *out)
+{
+    OrrMember *self = orr_node_self(node);
+    OrrMember *target = orr_members_find(node->context.members, primary);
+
+    if (orr_id_equal(primary, &self->id) &&
+        !ORR_PLANTED(&node->config.settings, SELF_REPLICATION)) {
+        orr_node_trace(node, ORR_TRACE_SYNC_REFUSED, primary,
+                       "a node cannot replicate itself; its stored role stands", out);
+        return ORR_REFUSED;
+    }
+    if (target == NULL || !orr_member_counts(target)) {
+        return ORR_NOT_FOUND;
+    }
+    if (target->shard == self->shard) {
+        return ORR_EXISTS; /* who of a shard is primary is settled by election, not by a wish */
+    }
+    if (!orr_node_may_leave_shard(node) || node->role.claim.pending) {
+        return ORR_REFUSED;
+    }
+    *change = (OrrMapChange){.type = ORR_MAP_REPLICATE,
+                             .member = orr_member_fact(self, node->now.mono_ns).member};
+    change->member.shard = target->shard->id;
+    change->member.incarnation++;
+    return ORR_OK;
+}

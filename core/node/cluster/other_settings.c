@@ -14,6 +14,7 @@ enum {
     HAS_UNLIKE_MEMBER = 1u << 3,
     HAS_NEW_MAX_VOTERS = 1u << 4,
     HAS_OLD_MEMBER = 1u << 5,
+    IS_KNOWN_AS_CACHE = 1u << 6,
 };
 
 static unsigned
@@ -87,6 +88,9 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
                  (is_doubtful || !orr_node_may_lose_data(node) ? HAS_UNLIKE_MEMBER : 0));
     if ((saved->settings == 0 && saved->voters > 0) || !node->config.settings.bus_extensions) {
         set_bits(node, HAS_OLD_MEMBER, HAS_OLD_MEMBER);
+    }
+    if (orr_node_may_lose_data(node)) {
+        set_bits(node, IS_KNOWN_AS_CACHE, IS_KNOWN_AS_CACHE);
     }
 }
 
@@ -237,6 +241,43 @@ orr_node_has_unlike_member(const OrrNode *node)
 {
     /* Without the extensions of the bus, a node learns no settings of others. */
     return !node->config.settings.bus_extensions || has_unlike_member(node, true);
+}
+
+static bool
+is_leaving_cache(const OrrNode *node)
+{
+    return (node->saved.settings & IS_KNOWN_AS_CACHE) != 0 && !orr_node_may_lose_data(node);
+}
+
+OrrMember *
+orr_node_unaware_heir(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; is_leaving_cache(node) && i < members->count; i++) {
+        OrrMember *member = members->list[i];
+
+        if (is_other_with_data(node, member) && member->state != ORR_MEMBER_FAILED &&
+            member->probe.settings_answers < CONFIRMING_ANSWERS) {
+            return member;
+        }
+    }
+    return NULL;
+}
+
+void
+orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
+{
+    OrrMember *heir = orr_node_unaware_heir(node);
+
+    if (!is_leaving_cache(node) || node->life != ORR_LIFE_UP) {
+        return;
+    }
+    if (heir == NULL) {
+        set_bits(node, IS_KNOWN_AS_CACHE, 0); /* The next write stores it. */
+    } else if (heir->probe.awaiting == 0) {
+        orr_detector_probe(node->detector, node->now.mono_ns, heir, out);
+    }
 }
 
 bool

@@ -23,6 +23,13 @@ bool orr_node_has_unlike_member(const OrrNode *node);
  * this node's start counts, too, unless all had a later release before that start. */
 bool orr_node_has_old_member(const OrrNode *node);
 
+/* This node was a cache before its start. Returns a member that has not failed and has not
+ * heard the new `replication`, so that it would take this node's slots after a failure; or
+ * NULL. */
+OrrMember *orr_node_unaware_heir(const OrrNode *node);
+/* Call it in each step. It probes these members, one after the other. */
+void orr_node_tell_heirs(OrrNode *node, OrrEffects *out);
+
 /* True after a start with another `voters`, until orr_node_end_voters_change(). The node has no
  * majority meanwhile: the other members of its shard may still count the previous voters. */
 bool orr_node_is_changing_voters(const OrrNode *node);

@@ -319,7 +319,7 @@ fence_at(OrrNode *node, OrrTime now_ns)
     if (node->role.collision_until > now_ns) {
         return ORR_FENCE_COLLISION;
     }
-    if (!has_compared(node, now_ns) ||
+    if (!has_compared(node, now_ns) || orr_node_unaware_heir(node) != NULL ||
         (node->era.change != NULL && node->era.change->is_due(node))) {
         return ORR_FENCE_BOOTING;
     }
@@ -369,6 +369,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
         node->role.collision_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
         (void)orr_map_propose(node, &bump, ORR_NO_MAP_RECEIPT, out);
     }
+    orr_node_tell_heirs(node, out);
     node->coordinator->notice(node, ORR_NOTICE_FENCE, out);
     if (node->context.behind && fence != ORR_FENCE_BEHIND) {
         orr_election_renew(node->election, node->now.mono_ns); /* that was for its vote only */
@@ -455,6 +456,10 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
     if (orr_node_is_changing_voters(node) && orr_node_unaware_successor(node) != NULL) {
         *awaited = orr_node_unaware_successor(node);
         return "a member has not heard of its new `voters`";
+    }
+    if (orr_node_unaware_heir(node) != NULL) {
+        *awaited = orr_node_unaware_heir(node);
+        return "a member has not heard of its new `replication`";
     }
     if (node->role.fence == ORR_FENCE_BEHIND) {
         *awaited = orr_members_find(node->context.members, &node->role.behind_replica);
@@ -632,43 +637,6 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.handover.forced = false;
     node->role.followed.epoch = 0;
     node->role.followed.primary = ORR_ID_NONE;
-}
-
-bool
-orr_node_may_leave_shard(const OrrNode *node)
-{
-    return !orr_node_is_primary(node) ||
-           (orr_node_self(node)->shard->slot_count == 0 &&
-            orr_keyspace_count(node->keyspace) == 0 && node->transit.holds == NULL);
-}
-
-OrrStatus
-orr_node_prepare_replicate(OrrNode *node, const OrrId *primary, OrrMapChange *change,
-                           OrrEffects *out)
-{
-    OrrMember *self = orr_node_self(node);
-    OrrMember *target = orr_members_find(node->context.members, primary);
-
-    if (orr_id_equal(primary, &self->id) &&
-        !ORR_PLANTED(&node->config.settings, SELF_REPLICATION)) {
-        orr_node_trace(node, ORR_TRACE_SYNC_REFUSED, primary,
-                       "a node cannot replicate itself; its stored role stands", out);
-        return ORR_REFUSED;
-    }
-    if (target == NULL || !orr_member_counts(target)) {
-        return ORR_NOT_FOUND;
-    }
-    if (target->shard == self->shard) {
-        return ORR_EXISTS; /* who of a shard is primary is settled by election, not by a wish */
-    }
-    if (!orr_node_may_leave_shard(node) || node->role.claim.pending) {
-        return ORR_REFUSED;
-    }
-    *change = (OrrMapChange){.type = ORR_MAP_REPLICATE,
-                             .member = orr_member_fact(self, node->now.mono_ns).member};
-    change->member.shard = target->shard->id;
-    change->member.incarnation++;
-    return ORR_OK;
 }
 
 /* The next moment at which something of a role ends by itself: a lease, a pause, a wait. */
