@@ -200,6 +200,22 @@ orr_range_flush(OrrNode *node, OrrSlotRange range)
     }
 }
 
+/* True if a later claim than the move's has brought the slots here, so that clients may have
+ * deleted keys of the copy. Each later epoch of the source has its own versions for the move
+ * (epoch_vote/outcome.h). A successor cannot tell, because its predecessor may have served the
+ * slots and claimed them again. */
+static bool
+is_copy_outdated(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRecord *owner)
+{
+    const OrrShard *source = orr_members_shard(node->context.members, &move->shard);
+    uint64_t epoch = MAX(move->in.given_in, source != NULL ? source->epoch : 0);
+    uint64_t later_epochs = MAX(epoch, move->epoch) - move->epoch;
+
+    return move->view.imports && node->era.kind->streams && !node->role.promoted &&
+           orr_id_equal(&owner->shard, orr_range_own_shard(node)) &&
+           owner->version > move->version + 2 * later_epochs;
+}
+
 /* Keys stay after DELSLOTS, at the shard that had the slots last. */
 static bool
 keeps_keys(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRecord *owner)
@@ -232,7 +248,7 @@ orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
     for (guint i = 0; i < owners->len; i++) {
         const OrrSlotsRecord *owner = &g_array_index(owners, OrrSlotsRecord, i);
 
-        if (!all && keeps_keys(node, move, owner)) {
+        if (!all && keeps_keys(node, move, owner) && !is_copy_outdated(node, move, owner)) {
             continue;
         }
         if (!all && may_be_last_copy(node, move, owner)) {
