@@ -10,6 +10,9 @@
 #include "node/data/copies.h"
 #include "node/moves/keys/move.h"
 
+#define ERROR_NOT_STORED                                                                       \
+    "MISCONF The slots are added, but the disk takes no writes, so a restart may undo that"
+
 static void
 answer_client(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
 {
@@ -346,6 +349,31 @@ awaits_old_owner(OrrCommandContext *context, const GArray *claims)
 }
 
 static void
+on_claims_stored(void *owner, OrrStatus status, uint64_t client, OrrNow now, OrrEffects *out)
+{
+    (void)now;
+    (void)out;
+    orr_client_answer_later(owner, client, status == ORR_OK ? NULL : ERROR_NOT_STORED);
+}
+
+/* Clients rely on added slots, so OK waits for the disk. A transaction cannot wait. */
+static void
+answer(OrrCommandContext *context, const GArray *claims)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+
+    if (claims->len == 0 || orr_id_is_none(&g_array_index(claims, OrrSlotsRecord, 0).shard) ||
+        orr_transaction_is_running(client)) {
+        orr_reply_ok(context->reply);
+        return;
+    }
+    orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
+    (void)orr_persist_commit(node->persist, node->now, on_claims_stored, node, client->id,
+                             node->out);
+}
+
+static void
 propose(OrrCommandContext *context, const GArray *claims)
 {
     OrrNode *node = orr_command_node(context);
@@ -360,9 +388,9 @@ propose(OrrCommandContext *context, const GArray *claims)
     decided = orr_cluster_propose(context, &change, NULL);
     orr_cluster_trace_admin(context);
     if (decided) { /* the client's next command may run before this step ends */
-        orr_reply_ok(context->reply);
         orr_node_recount_slots(node);
         orr_node_save_identity(node, node->out);
+        answer(context, claims);
     }
 }
 

@@ -501,7 +501,7 @@ test_cluster_is_made_by_commands(void)
                                                i == 2 ? 16383 : i * 5461 + 5460);
         g_autofree char *epoch = g_strdup_printf("CLUSTER SET-CONFIG-EPOCH %u", i + 1);
 
-        T_STR_EQ(box_command(box, i, add), "+OK\r\n");
+        T_STR_EQ(box_ask(box, i, add), "+OK\r\n");
         T_STR_EQ(box_command(box, i, epoch), "+OK\r\n");
     }
     for (size_t i = 1; i < 6; i++) {

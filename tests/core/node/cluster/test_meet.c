@@ -39,7 +39,7 @@ give_slots(Box *box, size_t index, unsigned first, unsigned last)
 {
     g_autofree char *add = g_strdup_printf("CLUSTER ADDSLOTSRANGE %u %u", first, last);
 
-    T_STR_EQ(box_command(box, index, add), "+OK\r\n");
+    T_STR_EQ(box_ask(box, index, add), "+OK\r\n");
 }
 
 static void
@@ -193,7 +193,7 @@ test_slots_in_pieces_are_told_together(void)
         g_string_append_printf(add, " %u", slot);
     }
     frames = box->frames;
-    T_STR_EQ(box_command(box, 0, add->str), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 0, add->str), "+OK\r\n");
     box_run(box, ORR_NS_PER_S / 10);
     T_EQ(box_view(box, 1).slots_uncovered, ORR_SLOT_COUNT - 3000);
     T_EQ(box_view(box, 2).slots_uncovered, ORR_SLOT_COUNT - 3000);
@@ -243,6 +243,51 @@ test_a_lone_node_takes_no_slot_of_a_cluster(void)
     box_free(box);
 }
 
+/* An operator who adds slots learns that the disk has not stored them. */
+static void
+test_added_slots_are_confirmed_by_the_disk(void)
+{
+    Box *box = strangers();
+
+    box->nodes[0].disk_fails = true;
+    T_TRUE(g_str_has_prefix(box_ask(box, 0, "CLUSTER ADDSLOTS 1"), "-MISCONF"));
+
+    give_slots(box, 1, 0, 100);
+    box_cut_power(box, 1);
+    box_boot(box, 1);
+    box_run(box, ORR_NS_PER_S);
+    T_EQ(box_view(box, 1).slots_uncovered, ORR_SLOT_COUNT - 101);
+    box_free(box);
+}
+
+/* A node with seeds that has got a slot by hand stays out, also if it has met a blank node. */
+static void
+test_a_pair_with_seeds_takes_no_slot_of_a_cluster(void)
+{
+    Box *box = strangers();
+
+    box_kill(box, 2);
+    g_free((void *)(uintptr_t)box->nodes[2].config.seeds);
+    box->nodes[2].config.seeds = g_memdup2(&box->nodes[2].address, sizeof(OrrAddress));
+    box->nodes[2].config.seed_count = 1;
+    box_boot(box, 2);
+    give_slots(box, 0, 0, 100);
+    give_slots(box, 1, 101, ORR_SLOT_COUNT - 1);
+    introduce(box, 0, 1);
+    box_run(box, 10 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 1, "SET foo kept"), "+OK\r\n");
+
+    give_slots(box, 2, 12182, 12182);
+    introduce(box, 2, 3);
+    box_run(box, 100 * ORR_NS_PER_MS);
+    introduce(box, 0, 2);
+    box_run(box, 5 * ORR_NS_PER_S);
+
+    check_members(box, 0, 2);
+    T_STR_EQ(box_command(box, 1, "GET foo"), "$4\r\nkept\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_chain_of_meets_makes_one_cluster),
     TEST(test_all_that_restart_at_once_find_each_other),
@@ -251,6 +296,8 @@ static const Test tests[] = {
     TEST(test_clusters_with_slots_stay_apart),
     TEST(test_keys_keep_owners_of_the_same_slot_apart),
     TEST(test_a_lone_node_takes_no_slot_of_a_cluster),
+    TEST(test_a_pair_with_seeds_takes_no_slot_of_a_cluster),
+    TEST(test_added_slots_are_confirmed_by_the_disk),
     TEST(test_who_serves_goes_on_when_it_meets),
     TEST(test_slots_in_pieces_are_told_together),
 };

@@ -214,6 +214,9 @@ test_slots_tell_their_traffic(void)
                   "$16\r\nnetwork-bytes-in\r\n:62\r\n") != NULL);
     (void)say(box, 0, 1, "cluster delslots 12539");
     (void)say(box, 0, 1, "cluster addslots 12539");
+    while (box->reply->len == 0) {
+        box_run(box, ORR_NS_PER_MS);
+    }
     T_TRUE(strstr(say(box, 0, 1, "cluster slot-stats slotsrange 12539 12539"),
                   "$16\r\nnetwork-bytes-in\r\n:0\r\n") != NULL);
     box_free(box);
