@@ -22,9 +22,9 @@ old_files() {
 new_files() { git ls-files --cached --others --exclude-standard -- "$@" | grep -vxFf <(old_files; git ls-files --deleted) || true; }
 
 status=0
-# clang-tidy does not know this option of gcc.
+# clang-tidy knows neither this option of gcc nor its precompiled headers.
 mkdir -p "$build/lint"
-sed 's/ -mstringop-strategy=[a-z]*//' "$build/compile_commands.json" >"$build/lint/compile_commands.json" || exit 2
+sed 's/ -mstringop-strategy=[a-z]*//; s/ -fpch-preprocess//; s/ -include glib_pch.h//' "$build/compile_commands.json" >"$build/lint/compile_commands.json" || exit 2
 # The build has no benchmarks, so clang-tidy guesses their options and needs these folders.
 folders=()
 for folder in . sim sim/*/ tools config; do folders+=("--extra-arg=-idirafter$PWD/$folder"); done
