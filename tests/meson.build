@@ -1,6 +1,6 @@
 # The folders of the tests mirror those of the product. The first suite of a test is its folder,
 # by which `./dev test core/node` finds it. A test that starts servers is also in the suite `servers`.
-# `./dev test quick` leaves out that suite and `slow`.
+# `./dev test quick` leaves out that suite and `slow`. A whole run has the suite `long` only with --long.
 cunit_dep = dependency('cunit')
 test_args = ['-DORR_SHARED_DIR="@0@"'.format(meson.project_source_root() / '..' / 'shared'),
              '-DORR_TESTS_DIR="@0@"'.format(meson.current_source_dir())]

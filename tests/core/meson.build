@@ -206,7 +206,8 @@ test_patterns = executable('test_patterns', 'node/test_patterns.c', c_args: test
 foreach shape : ['4-primaries', '4-one-replica', '4-copies',
                  '5-primaries', '5-two-replicas', '5-witness', '5-copies',
                  'raft-4-copies', 'raft-4-one-replica']
-  test('patterns_' + shape, test_patterns, args: shape, suite: ['core/node', 'slow'], timeout: 300)
+  test('patterns_' + shape, test_patterns, args: shape, timeout: 300,
+    suite: ['core/node', shape in ['5-primaries', '5-witness', '5-copies'] ? 'long' : 'slow'])
 endforeach
 # In these one-way patterns a bid needs a relay, or a replica that is cut off stands too early.
 foreach shape, patterns : {'raft-5-copies': ['283854', '349405', '671837', '684816', '852952'],

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Same seed, same trace: each scenario runs once with each program. Programs that are built with -O0 are slow,
-# so the scenarios take turns at them, and long ones skip them. With ORR_TEST_ALL=1, as in `./dev sweep`, none does.
+# Same seed, same trace: each scenario runs once with each program. Programs that are built with -O0 are slow, so
+# they get only a sixth of the scenarios, and no long one. With ORR_TEST_ALL=1, as in `./dev sweep`, they get all.
 #   tests/sim/determinism.sh JOBS ORRERY...
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
@@ -15,7 +15,7 @@ export -f verdict digest_in digest
 one() {
     local file=$1
     shift
-    local name said events first other reference=$1 slow=0
+    local name said events first other reference=$1
     name=$(basename "$file" .yaml)
     said=$(verdict "$reference" "$file")
     first=$(digest_in <<<"$said")
@@ -24,7 +24,7 @@ one() {
     shift
     for program in "$@"; do
         [ -x "$program" ] || { echo "bad determinism $name: no $program"; continue; }
-        if [[ -z ${ORR_TEST_ALL:-} && $program == *-O0/* ]] && (((${#name} + ++slow) % 2 || events > 300000)); then continue; fi
+        if [[ -z ${ORR_TEST_ALL:-} && $program == *-O0/* ]] && ((${#name} % 6 || events > 300000)); then continue; fi
         other=$(digest "$program" "$file")
         if [ "$other" != "$first" ]; then
             echo "bad determinism $name: '$first', but $program gives '$other'; a second run of $reference gives '$(digest "$reference" "$file")'"

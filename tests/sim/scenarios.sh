@@ -15,7 +15,7 @@ for file in $(git ls-files 'scenarios/*.yaml'); do
     name=$(basename "$file" .yaml)
     count=$seeds
     case "$file" in # big: more of it for `./dev sweep`
-    scenarios/scale/200-nodes.yaml) count=2 ;;
+    scenarios/scale/200-nodes.yaml) count=$(((seeds + 1) / 2)) ;;
     scenarios/scale/1000-nodes.yaml) continue ;;
     esac
     # A file that the hunt has found shows its fault with its own seed.
