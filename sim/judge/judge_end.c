@@ -173,6 +173,32 @@ was_revived_by_failover(const SimWorld *world, const SimCall *found, const SimCa
            sim_judge_was_promoted(world, read->node, deletion->done_ns, read->done_ns);
 }
 
+/* The final data show a lost delete also if no client has read the key, or if no member of lww
+ * remembers the delete. A ledger that says it is incomplete need not list deletes. */
+static void
+judge_lost_deletes(SimWorld *world, SimItem *item)
+{
+    const GArray *lost = world->judge->tally->lost;
+
+    for (guint i = 0; i < lost->len && !sim_history_ledger_is_incomplete(world->history); i++) {
+        const SimCall *call =
+            sim_history_at(world->history, g_array_index(lost, SimLoss, i).op);
+        char note[SIM_NOTE_SIZE];
+
+        if ((call->kind == SIM_DO_DEL || call->kind == SIM_DO_HDEL) &&
+            !was_lost_openly(world, call)) {
+            g_snprintf(note, sizeof note,
+                       "%s was deleted by %s at %.3f s, and is there at the end",
+                       sim_history_key_text(world->history, call->key, NULL),
+                       sim_check_node_name(world, call->node),
+                       (double)sim_world_scenario_ns(world, call->done_ns) / 1e9);
+            sim_item_fail(world, item, note);
+            return;
+        }
+    }
+    sim_item_decide(item, SIM_VERDICT_HELD, -1, NULL);
+}
+
 static void
 finish_returned(SimWorld *world, SimItem *item)
 {
@@ -203,7 +229,7 @@ finish_returned(SimWorld *world, SimItem *item)
         item->measured.at_ns = read->done_ns;
         return;
     }
-    sim_item_decide(item, SIM_VERDICT_HELD, -1, NULL);
+    judge_lost_deletes(world, item);
 }
 
 /* What `always` bounds saw at most. */

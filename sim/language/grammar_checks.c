@@ -37,7 +37,8 @@ const SimRow sim_grammar_checks[] = {
      "No client reads a value after its deletion was acknowledged, unless a loss ledger lists "
      "the deletion as lost, or the deleting node is elected again before it has followed its "
      "successor. With lww: no member that has had a delete gets a value back that "
-     "this delete replaced",
+     "this delete replaced. With either kind, no such value is there at the end, unless it is "
+     "listed or a ledger says that it is incomplete",
      "no deleted key returns", RULE | SAFETY, NULL},
     {SIM_CHECK_MESSAGES_IN_FLIGHT, C, "messages in flight <bound:bound-count>",
      "Messages that are on their way at the same time, in the whole network",
