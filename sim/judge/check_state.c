@@ -149,19 +149,20 @@ static bool
 covers_all(SimWorld *world, const SimSet *nodes, const Why *why)
 {
     for (guint i = 0; i < nodes->len; i++) {
-        const OrrNodeView *view = sim_host_view(&world->hosts[sim_set_at(nodes, i)]);
-        const OrrNodeView *first = NULL;
+        SimHost *host = &world->hosts[sim_set_at(nodes, i)];
+        const OrrNodeView *view = sim_host_view(host);
+        SimHost *first = NULL;
 
         if (view->slots_uncovered != 0) {
             return no(why, "%s sees %u slots without an owner",
                       name_of(world, sim_set_at(nodes, i)), view->slots_uncovered);
         }
         for (guint k = 0; k < i && first == NULL; k++) {
-            const OrrNodeView *other = sim_host_view(&world->hosts[sim_set_at(nodes, k)]);
+            SimHost *other = &world->hosts[sim_set_at(nodes, k)];
 
-            first = orr_id_equal(&other->cluster, &view->cluster) ? other : NULL;
+            first = orr_id_equal(&sim_host_view(other)->cluster, &view->cluster) ? other : NULL;
         }
-        if (first != NULL && first->slots_digest != view->slots_digest) {
+        if (first != NULL && !sim_check_same_owners(host, first)) {
             return no(why, "%s sees another map of slots than others",
                       name_of(world, sim_set_at(nodes, i)));
         }

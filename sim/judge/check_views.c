@@ -1,24 +1,49 @@
 /* check_views.c - what the nodes believe about members and slots at this instant. */
 #include "check_views.h"
 
+#include "mover.h"
+
+bool
+sim_check_same_owners(SimHost *one, SimHost *other)
+{
+    bool is_equal = sim_host_view(one)->slots_digest == sim_host_view(other)->slots_digest;
+    bool has_news = false;
+
+    if (is_equal || sim_movers_are_done(one->world)) {
+        return is_equal;
+    }
+    for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        OrrSlotView ours = orr_slotmap_get(sim_host_slotmap(one), slot);
+        OrrSlotView theirs = orr_slotmap_get(sim_host_slotmap(other), slot);
+
+        if (ours.version != theirs.version || !orr_id_equal(&ours.shard, &theirs.shard)) {
+            if (!sim_movers_just_assigned(one->world, slot)) {
+                return false;
+            }
+            has_news = true;
+        }
+    }
+    return has_news;
+}
+
 static bool
 views_agree(SimWorld *world, const SimSentence *check, const Why *why)
 {
     SimSet *nodes = running(world, check, SIM_PART_WHO);
-    g_autofree const OrrNodeView **first =
-        g_new0(const OrrNodeView *, world->scenario->cluster_count + 1);
+    g_autofree SimHost **first = g_new0(SimHost *, world->scenario->cluster_count + 1);
     bool agree = somebody(nodes, why);
 
     for (guint i = 0; i < nodes->len && agree; i++) {
         uint32_t node = sim_set_at(nodes, i);
-        const OrrNodeView *view = sim_host_view(&world->hosts[node]);
-        uint32_t cluster = world->hosts[node].spec->cluster;
+        SimHost *host = &world->hosts[node];
+        uint32_t cluster = host->spec->cluster;
 
         if (first[cluster] == NULL) {
-            first[cluster] = view;
-        } else if (view->members_digest != first[cluster]->members_digest) {
+            first[cluster] = host;
+        } else if (sim_host_view(host)->members_digest !=
+                   sim_host_view(first[cluster])->members_digest) {
             agree = no(why, "%s sees other members than others", name_of(world, node));
-        } else if (view->slots_digest != first[cluster]->slots_digest) {
+        } else if (!sim_check_same_owners(host, first[cluster])) {
             agree = no(why, "%s sees other owners than others", name_of(world, node));
         }
     }

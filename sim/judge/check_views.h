@@ -81,6 +81,10 @@ bound_holds(const SimSentence *check, int64_t value)
     return check->part[SIM_PART_BOUND].type != SIM_VALUE_BOUND || sim_bound_holds(bound, value);
 }
 
+/* True if two running nodes know the same owners and versions. While a tool moves one slot
+ * after the other, the news of the last ones is always under way, so these do not count. */
+bool sim_check_same_owners(SimHost *one, SimHost *other);
+
 /* Decides the sentences about members, `cluster_state`, uncovered slots and equal views. */
 bool sim_check_views(SimWorld *world, const SimSentence *check, const Why *why);
 

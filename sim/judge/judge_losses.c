@@ -184,6 +184,23 @@ taker_of(const SimWorld *world, uint32_t owner, uint16_t slot)
     return SIM_NONE;
 }
 
+/* The source of a move gives the slot away before the target hears of that. Returns the primary
+ * of such a target, or SIM_NONE. */
+static uint32_t
+new_owner_of(SimWorld *world, uint32_t cluster, uint16_t slot)
+{
+    for (uint32_t i = 0; i < world->host_count && sim_movers_just_assigned(world, slot); i++) {
+        SimHost *host = &world->hosts[i];
+        const OrrNodeView *view = sim_host_view(host);
+
+        if (view != NULL && view->role == ORR_ROLE_PRIMARY && host->spec->cluster == cluster &&
+            orr_slotmap_get(sim_host_slotmap(host), slot).state == ORR_SLOT_IMPORTING) {
+            return i;
+        }
+    }
+    return SIM_NONE;
+}
+
 static SimFinal
 final_of(uint32_t key, void *context)
 {
@@ -195,6 +212,7 @@ final_of(uint32_t key, void *context)
     uint32_t taker;
     SimFinal final;
 
+    owner = owner != SIM_NONE ? owner : new_owner_of(world, cluster, slot);
     if (owner == SIM_NONE) {
         return (SimFinal){.known = false};
     }

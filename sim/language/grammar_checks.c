@@ -75,7 +75,7 @@ const SimRow sim_grammar_checks[] = {
      "exactly one leader in n2..n5", STATE, NULL},
     {SIM_CHECK_SLOTS_HAVE_OWNER, C,
      "(every slot has exactly one owner | exactly one owner per slot)",
-     "All live nodes know the same owner for each of the 16384 slots",
+     "All live nodes know the same owner for each of the 16384 slots, as in `all views agree`",
      "every slot has exactly one owner", STATE, NULL},
     {SIM_CHECK_MOVES_DONE, C, "moves of slots are done",
      "Every `migrate slots` of the timeline has moved all of its slots, and no running node "
@@ -88,7 +88,9 @@ const SimRow sim_grammar_checks[] = {
      "The same, and each owner has this number of live replicas",
      "every slot has an owner and 2 replicas", STATE, NULL},
     {SIM_CHECK_VIEWS_AGREE, C, "all views [of <who:target>] agree",
-     "All live nodes (or these) know the same members, states and slot owners",
+     "All live nodes (or these) know the same members, states and slot owners. While "
+     "`migrate slots` goes on, the slots that it has handed over in the last 200 ms do not "
+     "count",
      "all views agree", STATE, NULL},
     {SIM_CHECK_SLOTS_NOT_SERVED, C, "slots of <of:shard> are not served",
      "No node accepts writes to them. Use it where refusing is right",

@@ -12,6 +12,7 @@
 #define REACTION_NS ORR_NS_PER_MS      /* of the tool, to an answer */
 #define PATIENCE_NS (8 * ORR_NS_PER_S) /* with a step */
 #define PAUSE_NS (200 * ORR_NS_PER_MS) /* before a slot is begun anew */
+#define NEWS_NS (200 * ORR_NS_PER_MS)  /* All nodes hear of a new owner in this time. */
 #define MIGRATE_MS 5000u
 #define KEYS_AT_ONCE 10u
 #define DISOWNED_MAX 5u /* times that a source says so of one slot, before that is believed */
@@ -37,7 +38,8 @@ struct SimMover {
     uint32_t due;     /* their number */
     GString *input;
     OrrReplyScanner scanner;
-    GPtrArray *answers; /* of SimAnswer */
+    GPtrArray *answers;   /* of SimAnswer */
+    OrrTime *assigned_ns; /* by slot from `first`: the first SETSLOT NODE at the target; or 0 */
     uint64_t moved;
     uint64_t repeats;
     uint32_t disowned; /* times, of this slot */
@@ -52,6 +54,7 @@ sim_mover_free(SimMover *mover)
     g_string_free(mover->request, TRUE);
     g_string_free(mover->input, TRUE);
     g_ptr_array_unref(mover->answers);
+    g_free(mover->assigned_ns);
     g_free(mover);
 }
 
@@ -92,7 +95,7 @@ count_step(SimWorld *world, const SimMover *mover)
 
 /* The phases between these steps are messages of the nodes (movement.c). */
 static void
-tell_phase(SimWorld *world, const SimMover *mover)
+tell_phase(SimWorld *world, SimMover *mover)
 {
     bool at_target = sim_slot_move_status(mover->machine)->side == SIM_SIDE_TARGET;
     SimMovePhase phase = SIM_MOVE_IMPORTING;
@@ -104,6 +107,9 @@ tell_phase(SimWorld *world, const SimMover *mover)
         phase = at_target ? SIM_MOVE_ASSIGNING : SIM_MOVE_RELEASING;
     } else if (!at_target) {
         phase = SIM_MOVE_MIGRATING;
+    }
+    if (phase == SIM_MOVE_ASSIGNING && mover->assigned_ns[mover->slot - mover->first] == 0) {
+        mover->assigned_ns[mover->slot - mover->first] = world->now_ns;
     }
     sim_faults_on_move_phase(world, phase, mover->hosts[SIM_SIDE_SOURCE]->index,
                              mover->hosts[SIM_SIDE_TARGET]->index);
@@ -485,6 +491,7 @@ sim_mover_begin(SimWorld *world, uint32_t action, uint16_t first, uint16_t last,
     mover->from = from_shard;
     mover->holder = from_shard;
     mover->to = to_shard;
+    mover->assigned_ns = g_new0(OrrTime, mover->last - mover->first + 1);
     mover->request = g_string_new(NULL);
     mover->input = g_string_new(NULL);
     mover->answers = g_ptr_array_new_with_free_func((GDestroyNotify)sim_answer_free);
@@ -515,6 +522,22 @@ sim_movers_are_done(const SimWorld *world)
         }
     }
     return true;
+}
+
+bool
+sim_movers_just_assigned(const SimWorld *world, uint16_t slot)
+{
+    for (guint i = 0; i < world->movers->len; i++) {
+        const SimMover *mover = g_ptr_array_index(world->movers, i);
+        OrrTime at_ns = !mover->done && slot >= mover->first && slot <= mover->last
+                            ? mover->assigned_ns[slot - mover->first]
+                            : 0;
+
+        if (at_ns != 0 && world->now_ns - at_ns < NEWS_NS) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool

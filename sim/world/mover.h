@@ -29,6 +29,8 @@ void sim_mover_on_event(SimWorld *world, uint32_t index, uint64_t turn);
 void sim_movers_kill(SimWorld *world, uint32_t action);
 /* True if no tool is at work. */
 bool sim_movers_are_done(const SimWorld *world);
+/* True if a tool that is still at work has given the slot to its target in the last 200 ms. */
+bool sim_movers_just_assigned(const SimWorld *world, uint16_t slot);
 /* True if a move had to repeat a step, and ended well. */
 bool sim_movers_resumed(const SimWorld *world);
 /* Slots that movers have moved so far. */
