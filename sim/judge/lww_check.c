@@ -462,7 +462,8 @@ sim_lww_fate(const SimWorld *world, size_t op)
     }
     return own != NULL && held != NULL && held != own && !held->is_copy &&
                    (held->op != own->op || !own->by_outsider) && held->removed.wall_ms == 0 &&
-                   (held->is_delete || !held->dropped) && sim_lww_descends(held, own)
+                   (held->is_delete || !held->dropped) && sim_lww_descends(held, own) &&
+                   sim_lww_was_requested(world->history, call->key, held)
                ? SIM_LWW_REPLACED
                : SIM_LWW_GONE;
 }

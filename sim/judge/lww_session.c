@@ -2,6 +2,26 @@
 #include "client.h"
 #include "lww_state.h"
 
+bool
+sim_lww_was_requested(const SimHistory *history, uint32_t key, const LwwWrite *write)
+{
+    for (size_t i = 0; i < sim_history_count(history); i++) {
+        const SimCall *call = sim_history_at(history, i);
+        bool deletes = call->kind == SIM_DO_DEL || call->kind == SIM_DO_HDEL;
+
+        if (call->key != key || call->invoked_ns > write->at_ns ||
+            !sim_operation_is_write((SimOperation)call->kind)) {
+            continue;
+        }
+        if (write->is_delete
+                ? deletes && (call->done_ns >= write->at_ns || sim_call_may_be_late(call))
+                : call->number == write->number) {
+            return true;
+        }
+    }
+    return false;
+}
+
 LwwItem *
 sim_lww_item_of_call(const SimWorld *world, const SimCall *call)
 {

@@ -150,6 +150,9 @@ LwwWrite *sim_lww_write_in(const SimWorld *world, LwwItem *item, const OrrVersio
 void sim_lww_hold(LwwMember *member, LwwItem *item, const OrrVersioned *value);
 /* The item of an operation that a node has answered, or NULL. */
 LwwItem *sim_lww_item_of_call(const SimWorld *world, const SimCall *call);
+/* True if a client of a fleet has asked for this write. An operator's command destroys the
+ * value that it replaces, as it does under `async`. */
+bool sim_lww_was_requested(const SimHistory *history, uint32_t key, const LwwWrite *write);
 /* True if the item, or its hash, has had an expiry by itself. */
 bool sim_lww_has_expiry(const SimLww *self, const LwwItem *item);
 /* The greatest number of deletes that one member holds. */
