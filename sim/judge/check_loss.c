@@ -20,6 +20,23 @@ unsynced_for(const SimWorld *world)
     return -1;
 }
 
+/* A killed process has written all that it has acknowledged, unless it has no disk, or a fault
+ * has kept the write from its disk. */
+static bool
+kill_may_take(const SimWorld *world, const SimFaultSpan *kill, const SimCall *call)
+{
+    bool may_take = kill->harms_disk || world->hosts[call->node].spec->in_memory;
+
+    for (size_t i = 0; i < sim_faults_span_count(world) && !may_take; i++) {
+        const SimFaultSpan *span = sim_faults_span(world, i);
+
+        may_take = sim_fault_delays_writes(span->kind) &&
+                   sim_set_has(span->nodes, call->node) && span->from_ns <= kill->from_ns &&
+                   span->to_ns >= call->invoked_ns;
+    }
+    return may_take;
+}
+
 /* A power cut took it before it was synced. */
 static bool
 was_unsynced(const SimWorld *world, const SimCall *call)
@@ -36,7 +53,8 @@ was_unsynced(const SimWorld *world, const SimCall *call)
             (forwarded || sim_set_has(span->nodes, call->node)) && /* who answered had it */
             call->invoked_ns <= span->from_ns &&                   /* not while it was down */
             call->done_ns <= MAX(span->from_ns, span->to_ns) &&    /* an answer was under way */
-            span->from_ns - call->done_ns <= longest) {
+            span->from_ns - call->done_ns <= longest &&
+            (span->kind != SIM_COMMAND_KILL || kill_may_take(world, span, call))) {
             return true;
         }
     }

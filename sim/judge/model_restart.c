@@ -9,14 +9,6 @@
 /* `everysec` allows a second, and the sync that is under way. */
 #define UNSYNCED_NS (2 * ORR_NS_PER_S)
 
-static bool
-delays_syncs(SimSentenceKind kind)
-{
-    return kind == SIM_COMMAND_PAUSE || kind == SIM_COMMAND_SLOW ||
-           kind == SIM_COMMAND_DISK_FULL || kind == SIM_COMMAND_DISK_ERRORS ||
-           kind == SIM_COMMAND_DISK_SLOW;
-}
-
 /* From this time on, writes may not have been synced when the node died. */
 static OrrTime
 unsynced_from(const ModelHost *host, bool *was_stalled)
@@ -31,8 +23,8 @@ unsynced_from(const ModelHost *host, bool *was_stalled)
     for (size_t i = sim_faults_span_count(world); i-- > 0;) {
         const SimFaultSpan *span = sim_faults_span(world, i);
 
-        if (delays_syncs(span->kind) && sim_set_has(span->nodes, host->host->index) &&
-            span->to_ns >= from_ns - window_ns) {
+        if (sim_fault_delays_writes(span->kind) &&
+            sim_set_has(span->nodes, host->host->index) && span->to_ns >= from_ns - window_ns) {
             *was_stalled = true;
             from_ns = MIN(from_ns, span->from_ns - window_ns);
         }

@@ -62,7 +62,7 @@ const SimRow sim_grammar_numbers[] = {
      "no acknowledged write is lost", PERIOD | SAFETY | OF | SIM_MEANS_NONE, NULL},
     {SIM_CHECK_WRITES_LOST, C, "no acknowledged write is lost <choice=- | unless unsynced>",
      "None, except writes that `appendfsync` did not yet require on disk when their node "
-     "was killed or lost power",
+     "lost power. A plain `kill` excuses none, unless the node or its disk was stalled",
      "no acknowledged write is lost unless unsynced", PERIOD | SAFETY | OF | SIM_MEANS_NONE,
      NULL},
     {SIM_CHECK_LOST_IN_LEDGER, C, "every lost write is in the [loss] ledger",

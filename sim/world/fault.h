@@ -72,6 +72,7 @@ typedef struct SimFaultSpan {
     uint32_t action; /* of the timeline, or SIM_NONE: chaos */
     SimSentenceKind kind;
     bool fault;
+    bool harms_disk;  /* The command says `losing` or `tearing`. */
     const char *text; /* the command */
     SimSet *nodes;    /* that it hit */
 } SimFaultSpan;
@@ -83,6 +84,15 @@ bool sim_faults_any_at(const SimWorld *world, OrrTime at, OrrTime margin);
 /* True if a monotonic clock has jumped at `since` or later, or has drifted by more than `ppm`.
  */
 bool sim_faults_clock_was_off(const SimWorld *world, int64_t ppm, OrrTime since);
+
+/* True if the fault can keep a node's writes from its disk. */
+static inline bool
+sim_fault_delays_writes(SimSentenceKind kind)
+{
+    return kind == SIM_COMMAND_PAUSE || kind == SIM_COMMAND_SLOW ||
+           kind == SIM_COMMAND_DISK_FULL || kind == SIM_COMMAND_DISK_ERRORS ||
+           kind == SIM_COMMAND_DISK_SLOW;
+}
 
 bool sim_fault_is_network(SimSentenceKind kind);
 
