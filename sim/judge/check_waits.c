@@ -47,12 +47,16 @@ is_member_down(SimWorld *world)
     return false;
 }
 
-/* Shards may stop until a change of `voters` has reached the last node. */
+/* Shards may stop until a change of `voters` or `max-voters` has reached the last node. */
 static bool
 differ_in_voters(const SimWorld *world)
 {
+    const OrrSettings *first = &world->hosts[0].config.settings;
+
     for (uint32_t i = 1; i < world->host_count; i++) {
-        if (world->hosts[i].config.settings.voters != world->hosts[0].config.settings.voters) {
+        const OrrSettings *other = &world->hosts[i].config.settings;
+
+        if (other->voters != first->voters || other->max_voters != first->max_voters) {
             return true;
         }
     }
