@@ -219,9 +219,8 @@ const ConfigSetting config_setting_table[] = {
          "majority suspects it. A primary that reaches no majority for this time refuses "
          "writes. Should be the same on all nodes; can be changed node by node while they run"},
     {DURATION("heartbeat", NULL, 0, heartbeat_ns, 0, DAY), .group = "Failure detection",
-     .doc = "Time between two probes of the same node; 0, or node-timeout and more: a fifth of "
-            "node-timeout. 5s suits a "
-            "node-timeout of 15s"},
+     .doc = "Time between two probes of the same node; 0: a fifth of node-timeout. At most a "
+            "third of node-timeout counts, so that one lost probe does no harm"},
     {YES_NO("process-evidence", NULL, process_evidence), .group = "Failure detection",
      .doc = "Treat a node as dead when its host refuses connections"},
     {DURATION("process-grace", NULL, 0, process_grace_ns, 0, DAY), .group = "Failure detection",

@@ -27,7 +27,9 @@ cluster:
   weights: {n1: 4, n2: 4, n3: 4, n4: 4, n5: 4, n6: 4, n7: 4, n8: 4, n9: 4000}
   settings:
     node-timeout: 3s
-    heartbeat: 1500ms
+    heartbeat: 1s
+    n1: {heartbeat: 200ms}    # Shard a renews its lease more often than the voters probe it.
+    n10: {heartbeat: 200ms}
     max-voters: 4             # those of the shards b, d, g and i, as long as these have slots
 
 network:

@@ -8,10 +8,11 @@ OrrTime
 orr_heartbeat_ns(const OrrContext *context)
 {
     const OrrSettings *settings = context->settings;
-    /* With a longer heartbeat, each lease would end before its renewal. */
-    bool is_set =
-        settings->heartbeat_ns > 0 && settings->heartbeat_ns < settings->node_timeout_ns;
-    OrrTime heartbeat = is_set ? settings->heartbeat_ns : settings->node_timeout_ns / 5;
+    /* A lease and a node timeout must outlast one lost probe. The next probe leaves up to 9/4
+     * heartbeats after the last answered one, and its answer needs time, too. */
+    OrrTime heartbeat = settings->heartbeat_ns > 0
+                            ? MIN(settings->heartbeat_ns, settings->node_timeout_ns / 3)
+                            : settings->node_timeout_ns / 5;
     OrrTime lease = context->lease_length.own_ns;
 
     if (orr_imitates(settings)) {

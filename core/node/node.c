@@ -205,6 +205,27 @@ settle(OrrNode *node, OrrEffects *out)
     node->calm = node->calm && is_calm(node);
 }
 
+static void
+warn_of_heartbeat(OrrNode *node, OrrEffects *out)
+{
+    const OrrSettings *settings = &node->config.settings;
+
+    if (settings->heartbeat_ns > settings->node_timeout_ns / 3) {
+        orr_node_warn(node, "`heartbeat` is too long: uses a third of `node-timeout`", out);
+    }
+}
+
+static OrrStatus
+on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
+{
+    OrrStatus status = orr_node_on_boot(node, event, out);
+
+    if (status == ORR_OK || status == ORR_AGAIN) {
+        warn_of_heartbeat(node, out);
+    }
+    return status;
+}
+
 static OrrStatus
 on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
 {
@@ -232,6 +253,7 @@ on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
     orr_tracking_make_room(node, 0);
     orr_client_idle_begin(node);
     orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "change of settings", out);
+    warn_of_heartbeat(node, out);
     return ORR_OK;
 }
 
@@ -240,7 +262,7 @@ dispatch(OrrNode *node, const OrrEvent *event, OrrEffects *out)
 {
     switch (event->type) {
     case ORR_EVENT_BOOT:
-        return orr_node_on_boot(node, event, out);
+        return on_boot(node, event, out);
     case ORR_EVENT_RECEIVED:
         return orr_node_on_received(node, event, out);
     case ORR_EVENT_TIME:

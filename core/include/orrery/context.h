@@ -99,9 +99,9 @@ typedef struct OrrContext {
  * difference is drift. */
 #define ORR_CLOCK_STEP_MS 500
 
-/* The time between two probes of a peer: settings.heartbeat_ns, or a fifth of the node timeout
- * if that is 0 or not below it. While this node's leases are shorter than the node timeout, it
- * is at most a fifth of their length. */
+/* The time between two probes of a peer: settings.heartbeat_ns, up to a third of the node
+ * timeout; a fifth if that setting is 0. While this node's leases are shorter than the node
+ * timeout, it is at most a fifth of their length. */
 ORR_API OrrTime orr_heartbeat_ns(const OrrContext *context);
 /* The maximum age of a replica's data for an election: the setting, or by default 10 node
  * timeouts. */

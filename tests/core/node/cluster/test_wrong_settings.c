@@ -287,12 +287,12 @@ test_a_member_needs_the_same_hash_slot_by(void)
 }
 
 static void
-test_a_heartbeat_above_the_timeout_is_ignored(void)
+serve_with_heartbeat(OrrTime heartbeat_ns)
 {
     OrrSettings settings = quick_settings();
     Box *box;
 
-    settings.heartbeat_ns = 5 * N;
+    settings.heartbeat_ns = heartbeat_ns;
     box = box_new(3, 0, &settings);
     box_boot_all(box);
     box_run(box, 10 * N);
@@ -300,7 +300,17 @@ test_a_heartbeat_above_the_timeout_is_ignored(void)
         box_run(box, N / 2);
         T_EQ(box_owner(box, 0), 0);
     }
+    T_EQ(box_trace_count(box, "`heartbeat` is too long"), heartbeat_ns > N / 3 ? 3 : 0);
     box_free(box);
+}
+
+/* Nodes serve with any heartbeat, and warn of one above a third of the node timeout. */
+static void
+test_a_long_heartbeat_is_shortened(void)
+{
+    serve_with_heartbeat(N / 3);
+    serve_with_heartbeat(N - N / 100);
+    serve_with_heartbeat(5 * N);
 }
 
 /* The primary is its own only voter, so the votes of its replicas cannot end its lease. The
@@ -340,7 +350,7 @@ static const Test TESTS[] = {
     TEST(test_voters_change_in_both_directions),
     TEST(test_a_restarted_cache_remembers_a_node_with_data),
     TEST(test_a_member_needs_the_same_hash_slot_by),
-    TEST(test_a_heartbeat_above_the_timeout_is_ignored),
+    TEST(test_a_long_heartbeat_is_shortened),
 };
 
 T_MAIN("wrong settings", TESTS)
