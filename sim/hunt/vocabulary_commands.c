@@ -325,6 +325,24 @@ static const SimHuntRow voter_changes[] = {
     {0},
 };
 
+#define SOME_RESTART "restart {{node}|{node}|{primary}|{members}|replicas|primaries} with "
+/* Nodes with different keys are cut off from each other, which these runs do not allow for. */
+#define NEEDS_ONE_KEY (HUNT_ROUTINE | HUNT_MISTAKES | HUNT_UNATTENDED)
+
+/* Operators restart some nodes with another value of a setting that their peers rely on. */
+static const SimHuntRow rolling_changes[] = {
+    {4, SOME_RESTART "cluster-node-timeout={{shorter-timeout}|{longer-timeout}}", 0,
+     HUNT_OLD_NODES, 0, "restart any with cluster-node-timeout={first-timeout}"},
+    {3, SOME_RESTART "heartbeat={30ms|1h}", 0, 0, 0, NULL},
+    {2, SOME_RESTART "process-evidence={yes|no} process-grace={0|1}s", 0, 0, 0, NULL},
+    {2, SOME_RESTART "replica-validity={1|60}s", 0, 0, 0, NULL},
+    {1, SOME_RESTART "piece-size={64B|4KiB}", 0, 0, 0, NULL},
+    {4, SOME_RESTART "lww-absent-max={1s|24h}", HUNT_LWW, 0, 0, NULL},
+    {2, SOME_RESTART "bus-key=other", 0, NEEDS_ONE_KEY, 0, "restart any with bus-key=other"},
+    {9, SOME_RESTART "bus-extensions=yes", HUNT_OLD_NODES, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow tuning[] = {
     /* While the nodes differ in this, a primary may hand over to a replica that syncs less. */
     {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED,
@@ -622,5 +640,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_MISTAKE, mistakes, HUNT_MISTAKES},
     {100, HUNT_DURING_REFILL, during_refills, HUNT_MISTAKES},
     {15, HUNT_FAULT, last_writes, 0},
+    {10, HUNT_OPERATION, rolling_changes, HUNT_TUNABLE},
     {0},
 };
