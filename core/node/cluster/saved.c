@@ -119,14 +119,17 @@ orr_node_saved_refresh(OrrNode *node)
     }
 }
 
-/* A node whose disk fails confirms the slots all the same, because their owner waits for it. */
+/* A cache whose disk fails confirms the slots all the same, because their owner waits for it.
+ * Any other node tries again with the housekeeping. */
 static void
 on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
                 OrrEffects *out)
 {
     OrrNode *node = owner;
 
-    (void)status;
+    if (status != ORR_OK && !orr_node_may_lose_data(node)) {
+        return;
+    }
     if (assignments == node->saved.assignments) {
         const OrrShard *shard =
             orr_members_shard(node->context.members, &node->saved.assigned_to);

@@ -4,9 +4,9 @@
  * primary therefore serves an added slot only when every other primary and voter has reported
  * the same slot map, or cannot have a lease.
  *
- * It stops waiting when it has held its own lease for two lease lengths. After the first, a
- * majority of the voters knows of the claim. After the second, a rival has lost its lease, or
- * has renewed it with one of those voters and has so heard of the claim.
+ * It stops waiting when a majority of the voters has stored the claim, and it has then held its
+ * own lease for two lease lengths. By then a rival has lost its lease, or has renewed it with
+ * one of those voters and has so heard of the claim.
  *
  * Under lww all members accept writes without a lease. So each waits for all members of the
  * other shards, and without a limit: a dead one may start again behind a cut. That holds under
@@ -320,6 +320,21 @@ must_outbid_later(const OrrNode *node)
            !orr_node_leads(node) && has_silent_member(node);
 }
 
+static bool
+has_confirmed(const OrrMembers *members, const OrrMember *voter, const void *unused)
+{
+    (void)unused;
+    return voter == members->self || voter->probe.had_same_slots;
+}
+
+/* Voters that lose the claim in a power cut would let the previous owner serve again. */
+static bool
+is_stored_by_majority(const OrrNode *node)
+{
+    return !node->coordinator->decides_alone(node) ||
+           orr_members_agree(node->context.members, has_confirmed, NULL);
+}
+
 void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
@@ -331,7 +346,8 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     if (node->slots.added.count == 0) {
         return;
     }
-    if (orr_added_meets_lww(node) || (!has_lease && !orr_fence_is_short(node->role.fence))) {
+    if (orr_added_meets_lww(node) || (!has_lease && !orr_fence_is_short(node->role.fence)) ||
+        !is_stored_by_majority(node)) {
         restart_wait(node);
     }
     has_waited = (knows_members && !has_rival(node) && !must_outbid_later(node)) ||
