@@ -25,6 +25,8 @@ typedef struct Witness {
     uint32_t cluster;
     uint32_t episode; /* open, or NO_EPISODE */
     OrrTime lease_end_ns;
+    GArray *held;           /* These OrrSlotRanges are its own, but it did not serve them. */
+    bool was_relieved;      /* Another node has begun to serve a slot that this one served. */
     bool took_over;         /* An operator has sent it TAKEOVER since it was last demoted. */
     bool was_forgotten;     /* It has heard that the cluster has forgotten it. */
     OrrTime ordered_ns;     /* an operator gave it an epoch then */
@@ -78,6 +80,7 @@ sim_invariants_new(const SimRoster *names, const SimInvariantSources *sources)
     self->shard_server = g_new0(uint32_t, self->shard_count);
     for (uint32_t i = 0; i < self->node_count; i++) {
         self->nodes[i].episode = NO_EPISODE;
+        self->nodes[i].held = g_array_new(FALSE, FALSE, sizeof(OrrSlotRange));
         self->nodes[i].ordered_ns = -2 * ORDER_NS;
     }
     for (size_t i = 0; i < (size_t)self->cluster_count * ORR_SLOT_COUNT; i++) {
@@ -112,6 +115,9 @@ sim_invariants_free(SimInvariants *self)
     sim_raft_rules_free(self->raft);
     g_array_unref(self->episodes);
     g_array_unref(self->leaderships);
+    for (uint32_t i = 0; i < self->node_count; i++) {
+        g_array_unref(self->nodes[i].held);
+    }
     g_free(self->nodes);
     g_free(self->slots);
     g_free(self->shard_server);
@@ -282,6 +288,7 @@ examine_slot(SimInvariants *self, OrrTime now, uint32_t node, uint16_t slot, uin
     if (before.node == SIM_ROSTER_NONE || before.node == node) {
         return true;
     }
+    self->nodes[before.node].was_relieved = true;
     if (self->nodes[node].shard != self->nodes[before.node].shard) {
         actor->moved_ns = now;
     }
@@ -341,6 +348,11 @@ examine_range(SimInvariants *self, OrrTime now, uint32_t node, OrrSlotRange rang
         uint32_t last = ask_alike(self, node, (OrrSlotRange){(uint16_t)slot, range.last},
                                   &serves, &version);
 
+        if (!serves) {
+            OrrSlotRange held = {(uint16_t)slot, (uint16_t)last};
+
+            g_array_append_val(self->nodes[node].held, held);
+        }
         for (slot = serves ? slot : last + 1; fine && slot <= last; slot++) {
             fine = examine_slot(self, now, node, (uint16_t)slot, version);
         }
@@ -361,6 +373,8 @@ examine_slots(SimInvariants *self, OrrTime now, uint32_t node)
     uint32_t owned = 0;
     bool fine = true;
 
+    g_array_set_size(self->nodes[node].held, 0);
+    self->nodes[node].was_relieved = false;
     if (self->nodes[node].cluster >= self->cluster_count) {
         return 0;
     }
@@ -427,6 +441,37 @@ sim_invariants_look(SimInvariants *self, OrrTime now, uint32_t node, const OrrNo
         }
     }
     witness->lease_end_ns = lease_end_ns;
+}
+
+static bool
+serves_held_slot(const SimInvariants *self, uint32_t node)
+{
+    const SimInvariantSources *ask = &self->sources;
+    const GArray *held = self->nodes[node].held;
+    uint64_t version;
+
+    for (guint i = 0; i < held->len; i++) {
+        OrrSlotRange rest = g_array_index(held, OrrSlotRange, i);
+
+        for (; rest.first <= rest.last; rest.first++) {
+            if (ask->serves(ask->context, node, rest.first, &version)) {
+                return true;
+            }
+            rest.first = ask->alike != NULL ? ask->alike(ask->context, node, rest) : rest.first;
+        }
+    }
+    return false;
+}
+
+void
+sim_invariants_step(SimInvariants *self, OrrTime now, uint32_t node)
+{
+    const Witness *witness = &self->nodes[node];
+
+    if (witness->episode != NO_EPISODE &&
+        (witness->was_relieved || serves_held_slot(self, node))) {
+        (void)examine_slots(self, now, node);
+    }
 }
 
 void

@@ -10,8 +10,9 @@
  * each check fail.
  *
  * A node that serves has an episode: from its first look as a serving primary, to the end of
- * its lease, its fencing, its death. Slots are examined when an episode begins or its slots
- * change: whoever served one of them before must not do so any more.
+ * its lease, its fencing, its death. Slots are examined when an episode begins, its slots
+ * change, or the node begins to serve one that it has held back. The node that served a slot
+ * before must not do so any more.
  *
  *     n1  |====== episode ======|lease over
  *     n4                            |====== the next: no overlap ...
@@ -67,6 +68,8 @@ void sim_invariants_free(SimInvariants *invariants);
  * time, ORR_NEVER for none. `slots_moved`: its own slots may be others than before. */
 void sim_invariants_look(SimInvariants *invariants, OrrTime now, uint32_t node,
                          const OrrNodeView *view, OrrTime lease_end_ns, bool slots_moved);
+/* Call it after every step, because a node may end the hold on a slot without a `change`. */
+void sim_invariants_step(SimInvariants *invariants, OrrTime now, uint32_t node);
 /* The node's Raft machine, after every step. */
 struct OrrRaftTap;
 void sim_invariants_look_at_raft(SimInvariants *invariants, OrrTime now, uint32_t node,

@@ -87,6 +87,7 @@ on_step(SimHost *host)
         sim_invariants_look_at_raft(host->world->invariants, host->world->now_ns, host->index,
                                     &tap);
     }
+    sim_invariants_step(host->world->invariants, host->world->now_ns, host->index);
     sim_model_on_step(host);
     if (orr_node_lww(host->node) != NULL) {
         sim_lww_on_step(host->world, host);

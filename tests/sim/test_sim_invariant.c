@@ -11,6 +11,7 @@ typedef struct Rig {
     SimRoster *names;
     SimInvariants *invariants;
     bool serves[4];
+    bool holds[4]; /* The node holds its slots back, although it has a lease. */
     uint64_t version[4];
     SimSentenceKind failed;
     int failures;
@@ -24,7 +25,7 @@ rig_serves(void *context, uint32_t node, uint16_t slot, uint64_t *version)
 
     (void)slot;
     *version = rig->version[node];
-    return rig->serves[node];
+    return rig->serves[node] && !rig->holds[node];
 }
 
 static bool
@@ -145,6 +146,46 @@ test_two_servers_at_once_are_seen(void)
     T_EQ(rig.failed, SIM_CHECK_ONE_SERVER_PER_SLOT);
     T_EQ(rig.failures, 1);
     T_STR_EQ(rig.text, "slot 100 is served by n1 and by n2 at the same time");
+    rig_free(&rig);
+}
+
+/* O1: a node holds its slots back at first, and then serves them beside another node. */
+static void
+test_the_end_of_a_hold_is_examined(void)
+{
+    Rig rig;
+
+    rig_init(&rig);
+    look(&rig, 1 * S, 0, 1, 9 * S);
+    rig.holds[1] = true;
+    look(&rig, 2 * S, 1, 2, 9 * S);
+    sim_invariants_step(rig.invariants, 3 * S, 1);
+    T_EQ(rig.failures, 0);
+
+    rig.holds[1] = false;
+    sim_invariants_step(rig.invariants, 4 * S, 1);
+
+    T_STR_EQ(rig.text, "slot 100 is served by n1 and by n2 at the same time");
+    rig_free(&rig);
+}
+
+/* O1: a node pauses its slots, and serves them again although another node has begun to. */
+static void
+test_the_end_of_a_pause_is_examined(void)
+{
+    Rig rig;
+
+    rig_init(&rig);
+    look(&rig, 1 * S, 0, 1, 9 * S);
+    rig.holds[0] = true;
+    look(&rig, 2 * S, 1, 2, 9 * S);
+    sim_invariants_step(rig.invariants, 3 * S, 0);
+    T_EQ(rig.failures, 0);
+
+    rig.holds[0] = false;
+    sim_invariants_step(rig.invariants, 4 * S, 0);
+
+    T_STR_EQ(rig.text, "slot 100 is served by n2 and by n1 at the same time");
     rig_free(&rig);
 }
 
@@ -314,11 +355,18 @@ test_a_boot_promises_nothing(void)
 }
 
 static const Test TESTS[] = {
-    TEST(test_a_later_epoch_is_no_election), TEST(test_a_boot_promises_nothing),
-    TEST(test_a_clean_failover_passes),      TEST(test_an_episode_ends_with_its_lease),
-    TEST(test_two_servers_at_once_are_seen), TEST(test_one_version_has_one_owner),
-    TEST(test_two_winners_are_seen),         TEST(test_takeovers_are_no_elections),
-    TEST(test_two_votes_are_seen),           TEST(test_epochs_that_go_down_are_seen),
+    TEST(test_a_later_epoch_is_no_election),
+    TEST(test_a_boot_promises_nothing),
+    TEST(test_a_clean_failover_passes),
+    TEST(test_an_episode_ends_with_its_lease),
+    TEST(test_two_servers_at_once_are_seen),
+    TEST(test_the_end_of_a_hold_is_examined),
+    TEST(test_the_end_of_a_pause_is_examined),
+    TEST(test_one_version_has_one_owner),
+    TEST(test_two_winners_are_seen),
+    TEST(test_takeovers_are_no_elections),
+    TEST(test_two_votes_are_seen),
+    TEST(test_epochs_that_go_down_are_seen),
 };
 
 T_MAIN("sim invariant", TESTS)
