@@ -315,6 +315,7 @@ sim_judge_on_change(SimWorld *world, SimHost *host)
         lease_end = world->now_ns;
     }
     sim_invariants_look(world->invariants, world->now_ns, host->index, view, lease_end, moved);
+    sim_lww_check_owners(world, host);
     sim_model_on_change(host);
     sim_faults_on_change(world);
 }

@@ -495,53 +495,18 @@ fingerprint_of(LwwMember *member)
     return member->fingerprint;
 }
 
+/* The sums depend on `bus-key`, and members with different keys never compare them. */
 static void
 check_sums(SimWorld *world, LwwMember *a, LwwMember *b)
 {
     bool agree = orr_lww_digest(a->machine) == orr_lww_digest(b->machine);
 
-    if (agree != (fingerprint_of(a) == fingerprint_of(b))) {
+    if (strcmp(host_of(a)->config.settings.bus_key, host_of(b)->config.settings.bus_key) == 0 &&
+        agree != (fingerprint_of(a) == fingerprint_of(b))) {
         sim_lww_violate(world, SIM_CHECK_SUMS_AGREE, "%s and %s have %s",
                         host_of(a)->spec->name, host_of(b)->spec->name,
                         agree ? "equal sums of different data"
                               : "different sums of equal data");
-    }
-}
-
-/* invariant.h watches primaries. Other members serve without a lease, so they are compared with
- * each node of another shard that has another map of slots. */
-static void
-check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
-{
-    const OrrNodeView *ours = sim_host_view(member);
-    const OrrNodeView *theirs = sim_host_view(other);
-    uint64_t version;
-
-    if (theirs == NULL || ours->slots_digest == theirs->slots_digest ||
-        orr_id_equal(&ours->shard, &theirs->shard) ||
-        member->spec->cluster != other->spec->cluster ||
-        world->judge->lww->members[member->index].is_forgotten ||
-        world->judge->lww->members[other->index].is_forgotten) {
-        return;
-    }
-    OrrSlotsRecord claim;
-
-    for (uint32_t cursor = 0;
-         cursor < ORR_SLOT_COUNT && orr_slotmap_next(sim_host_slotmap(member), &cursor,
-                                                     ORR_SLOT_COUNT - 1, &claim) == ORR_OK;) {
-        OrrSlotsRecord rival;
-
-        for (uint32_t at = claim.range.first;
-             orr_id_equal(&claim.shard, &ours->shard) && at <= claim.range.last &&
-             orr_slotmap_next(sim_host_slotmap(other), &at, claim.range.last, &rival) ==
-                 ORR_OK;) {
-            if (sim_host_serves(other, rival.range.first, &version) &&
-                sim_host_serves(member, rival.range.first, &version)) {
-                sim_lww_violate(world, SIM_CHECK_ONE_SERVER_PER_SLOT,
-                                "slot %u is served by %s and by %s of another shard",
-                                rival.range.first, member->spec->name, other->spec->name);
-            }
-        }
     }
 }
 
@@ -624,10 +589,10 @@ sim_lww_on_second(SimWorld *world)
         LwwMember *members = world->judge->lww->members;
 
         note_absent_peers(world, &world->hosts[i]);
-        for (uint32_t k = 0; lww_machine(&world->hosts[i]) != NULL && k < world->host_count;
+        sim_lww_check_owners(world, &world->hosts[i]);
+        for (uint32_t k = i + 1; lww_machine(&world->hosts[i]) != NULL && k < world->host_count;
              k++) {
-            check_one_shard(world, &world->hosts[i], &world->hosts[k]);
-            if (checks_sums && k > i && members[k].shard == members[i].shard &&
+            if (checks_sums && members[k].shard == members[i].shard &&
                 lww_machine(&world->hosts[k]) != NULL) {
                 check_sums(world, &members[i], &members[k]);
             }

@@ -13,6 +13,7 @@
  *
  *     lww_watch.c   the trees; rules that are checked at each change
  *     lww_session.c the order of each client's operations
+ *     lww_owners.c  one shard serves a slot
  *     lww_check.c   states, and rules that are checked each second
  *     lww_numbers.c numbers for checks and for the report
  */
@@ -34,6 +35,9 @@ void sim_lww_on_step(SimWorld *world, SimHost *host);
 /* A client's operation has ended: its place in the history. */
 void sim_lww_on_call(SimWorld *world, size_t op);
 void sim_lww_on_second(SimWorld *world);
+/* Checks that the node serves no slot beside a node of another shard, if either runs lww. Call
+ * it when the node's view has changed. */
+void sim_lww_check_owners(SimWorld *world, SimHost *host);
 void sim_lww_on_trace(SimHost *host, const OrrTrace *trace);
 /* The index of the node that the trace makes a member again, if it was forgotten; or SIM_NONE.
  */

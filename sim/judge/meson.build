@@ -21,6 +21,7 @@ sim_sources += files(
   'listener.c',
   'listener_app.c',
   'lww_check.c',
+  'lww_owners.c',
   'lww_numbers.c',
   'lww_session.c',
   'lww_state.c',

@@ -1,0 +1,54 @@
+/* lww_owners.c - no two shards serve a slot at the same time, also under lww.
+ *
+ * invariant.h watches primaries. Other members serve without a lease, so they are compared with
+ * each node of another shard that has another map of slots. */
+#include "lww_state.h"
+
+static void
+check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
+{
+    const OrrNodeView *ours = sim_host_view(member);
+    const OrrNodeView *theirs = sim_host_view(other);
+    uint64_t version;
+
+    if (theirs == NULL || ours->slots_digest == theirs->slots_digest ||
+        orr_id_equal(&ours->shard, &theirs->shard) ||
+        member->spec->cluster != other->spec->cluster ||
+        world->judge->lww->members[member->index].is_forgotten ||
+        world->judge->lww->members[other->index].is_forgotten) {
+        return;
+    }
+    OrrSlotsRecord claim;
+
+    for (uint32_t cursor = 0;
+         cursor < ORR_SLOT_COUNT && orr_slotmap_next(sim_host_slotmap(member), &cursor,
+                                                     ORR_SLOT_COUNT - 1, &claim) == ORR_OK;) {
+        OrrSlotsRecord rival;
+
+        for (uint32_t at = claim.range.first;
+             orr_id_equal(&claim.shard, &ours->shard) && at <= claim.range.last &&
+             orr_slotmap_next(sim_host_slotmap(other), &at, claim.range.last, &rival) ==
+                 ORR_OK;) {
+            if (sim_host_serves(other, rival.range.first, &version) &&
+                sim_host_serves(member, rival.range.first, &version)) {
+                sim_lww_violate(world, SIM_CHECK_ONE_SERVER_PER_SLOT,
+                                "slot %u is served by %s and by %s of another shard",
+                                rival.range.first, member->spec->name, other->spec->name);
+            }
+        }
+    }
+}
+
+void
+sim_lww_check_owners(SimWorld *world, SimHost *host)
+{
+    for (uint32_t i = 0; sim_lww_is_used(world) && i < world->host_count; i++) {
+        SimHost *other = &world->hosts[i];
+
+        if (lww_machine(host) != NULL) {
+            check_one_shard(world, host, other);
+        } else if (lww_machine(other) != NULL) {
+            check_one_shard(world, other, host);
+        }
+    }
+}
