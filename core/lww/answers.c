@@ -1,7 +1,7 @@
 /* Answering the comparison of another member. Requests and replies begin with a number.
  *
  *     ASK        a request of reconcile.h     ANSWER   seen | floor | the reply
- *     WANT       size | hashes                VALUES   1 if there are more | items
+ *     WANT       size | hashes                VALUES   a RepairRest | items
  *     WANT_ALL   size | first, last slot      VALUES
  *     WANT_MORE  size                         VALUES
  *
@@ -50,15 +50,15 @@ orr_lww_has_hash(const uint64_t *hashes, size_t count, uint64_t hash)
 static void
 send_values(OrrLww *self, Peer *peer, size_t size)
 {
-    bool has_more;
+    RepairRest rest;
     guint flag_at;
 
     orr_lww_begin_message(self, MESSAGE_VALUES);
     orr_put_number(self->message, peer->request);
     flag_at = self->message->len;
     orr_put_number(self->message, 0);
-    has_more = orr_repair_put(peer->repair, self, size);
-    self->message->data[flag_at] = has_more;
+    rest = orr_repair_put(peer->repair, self, size);
+    self->message->data[flag_at] = (guint8)rest;
     orr_lww_send_message(self, peer);
 }
 

@@ -1,6 +1,6 @@
 /* Dropping the deletes and expired values that every member has. */
 #include "lww/evict.h"
-#include "lww/member.h"
+#include "lww/renames.h"
 
 #include <orrery/slots.h>
 
@@ -139,7 +139,8 @@ may_go(const OrrLww *self, const OrrVersioned *value)
 static void
 list_dead(OrrLww *self, const Item *item, void *names)
 {
-    if (orr_versioned_read(&item->value, self->now.wall_ms).kind == ORR_READING_NONE) {
+    if (orr_versioned_read(&item->value, self->now.wall_ms).kind == ORR_READING_NONE &&
+        !orr_lww_is_held(self, item->name.key)) {
         orr_put_name(names, &item->name);
     }
 }

@@ -1,7 +1,7 @@
 /* A comparison that this member asks for; answers.c has the messages. It only fetches: the peer
  * gets what it lacks by a comparison of its own. */
 #include "lww/evict.h"
-#include "lww/member.h"
+#include "lww/renames.h"
 
 #include <orrery/slots.h>
 
@@ -96,6 +96,7 @@ end(OrrLww *self, Peer *peer, bool done)
     g_array_append_val(compare->history, compare->sync);
     g_free(g_array_steal(compare->received, NULL));
     g_free(g_byte_array_steal(compare->postponed, NULL));
+    orr_lww_clear_held(self);
     orr_lww_plan_background(self);
 }
 
@@ -374,33 +375,74 @@ on_answer(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 }
 
 static OrrStatus
-on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
+merge_next(OrrLww *self, OrrLwwReader *reader, const Source *source)
 {
     Compare *compare = &self->compare;
+    uint64_t before = orr_lww_digest(self);
+    OrrLwwName name;
+    OrrStatus status = orr_lww_merge_in(self, reader, source, &name);
+
+    if (status != ORR_OK) {
+        return status;
+    }
+    if (source->rebuild != NULL) {
+        uint64_t hash = orr_lww_hash(self, &name);
+
+        g_array_append_val(compare->received, hash);
+    }
+    compare->sync.differing += compare->stage == COMPARE_ALL && orr_lww_digest(self) != before;
+    compare->sync.fetched++;
+    self->view.fetched++;
+    return ORR_OK;
+}
+
+static uint16_t
+next_slot(OrrLwwReader items)
+{
+    return orr_get_name(&items).slot;
+}
+
+/* Merges the held items, unless `next` has more of their slot. */
+static OrrStatus
+end_slot(OrrLww *self, const OrrLwwReader *next, const Source *source)
+{
+    OrrLwwReader held = {.rest = orr_lww_bytes(self->compare.held)};
+    OrrStatus status = ORR_OK;
+
+    if (held.rest.size == 0 || (next != NULL && next_slot(*next) == next_slot(held))) {
+        return ORR_OK;
+    }
+    while (status == ORR_OK && held.rest.size > 0) {
+        status = merge_next(self, &held, source);
+    }
+    orr_lww_clear_held(self);
+    return status;
+}
+
+static OrrStatus
+on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
+{
     Source source = source_of(self, peer);
+    OrrStatus status = ORR_OK;
+    uint64_t rest;
 
     pause_for(self, reader->rest.size);
-    compare->continues = orr_get_number(reader) != 0;
-    while (reader->rest.size > 0 || reader->failed) {
-        uint64_t before = orr_lww_digest(self);
-        OrrLwwName name;
-        OrrStatus status = orr_lww_merge_in(self, reader, &source, &name);
-
-        if (status != ORR_OK) {
-            end(self, peer, false);
-            return status == ORR_REFUSED ? ORR_OK : status;
+    rest = orr_get_number(reader);
+    self->compare.continues = rest != REST_NONE;
+    while (status == ORR_OK && (reader->rest.size > 0 || reader->failed)) {
+        status = end_slot(self, reader, &source);
+        if (status == ORR_OK && !((rest == REST_OF_SLOT || self->compare.held->len > 0) &&
+                                  orr_lww_hold_early(self, reader, peer))) {
+            status = merge_next(self, reader, &source);
         }
-        if (source.rebuild != NULL) {
-            uint64_t hash = orr_lww_hash(self, &name);
-
-            g_array_append_val(compare->received, hash);
-        }
-        compare->sync.differing +=
-            compare->stage == COMPARE_ALL && orr_lww_digest(self) != before;
-        compare->sync.fetched++;
-        self->view.fetched++;
     }
-    return ORR_OK;
+    if (status == ORR_OK && rest != REST_OF_SLOT) {
+        status = end_slot(self, NULL, &source);
+    }
+    if (status != ORR_OK) {
+        end(self, peer, false);
+    }
+    return status == ORR_REFUSED ? ORR_OK : status;
 }
 
 OrrStatus

@@ -3,6 +3,7 @@
 
 #include "base/xxh3.h"
 #include "data/keyspace_replay.h"
+#include "lww/renames.h"
 
 #define HURRY_BEATS 6 /* enough for a write to reach the floor */
 #define PART_FLAG (INT64_C(1) << 46)
@@ -134,7 +135,7 @@ orr_lww_evict(OrrLww *lww, OrrBytes key)
 
     orr_lww_walk_key(lww, key, orr_lww_list_valued, names);
     orr_lww_each(lww, names, check_shared, &shared);
-    if (!shared) {
+    if (!shared || orr_lww_is_held(lww, key)) {
         return ORR_AGAIN;
     }
     orr_lww_forget_refills(lww);

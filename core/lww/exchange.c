@@ -1,5 +1,5 @@
 /* Bytes that the host carries from one member to another: tokens, and the items of one key. */
-#include "lww/member.h"
+#include "lww/renames.h"
 
 #include <orrery/slots.h>
 
@@ -40,9 +40,8 @@ orr_lww_token_join(OrrLww *lww, OrrBytes a, OrrBytes b)
     return begin_result(lww, lww->read[0]);
 }
 
-/* True if operations of the entry that this member lacks may still arrive. */
-static bool
-may_arrive(const OrrLww *self, const MarkOf *entry)
+bool
+orr_lww_may_arrive(const OrrLww *self, const MarkOf *entry)
 {
     const Peer *writer = orr_lww_find_peer(self, &entry->node);
 
@@ -73,7 +72,7 @@ orr_lww_covers(OrrLww *lww, OrrBytes token)
     for (guint i = 0; i < lww->read[0]->len; i++) {
         const MarkOf *entry = orr_marks_at(lww->read[0], i);
 
-        if (!orr_marks_imply(lww->seen, entry) && may_arrive(lww, entry)) {
+        if (!orr_marks_imply(lww->seen, entry) && orr_lww_may_arrive(lww, entry)) {
             return ORR_AGAIN;
         }
     }
@@ -229,6 +228,9 @@ orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
     OrrStatus status = ORR_OK;
 
     lww->now = now;
+    if (orr_lww_export_is_early(lww, items)) {
+        return ORR_AGAIN;
+    }
     orr_get_marks(&reader, lww->read[0]);
     source.outdated = lww_is_outdated(lww, lww->read[0], lww->floor);
     while (status == ORR_OK && (reader.rest.size > 0 || reader.failed)) {

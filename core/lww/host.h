@@ -113,6 +113,14 @@ bool orr_lww_drops_evicted(const OrrLww *lww);
  * purge. The host syncs its log before it sends them, or a power cut could lose the rest. */
 bool orr_lww_take_sync_request(OrrLww *lww);
 
+/* RENAME */
+
+/* Set this while the host deletes the old name, after it has written the new one. */
+void orr_lww_set_renaming(OrrLww *lww, bool renames);
+/* True if a result of orr_lww_export() has the old name of a RENAME that has yet to arrive.
+ * orr_lww_absorb() then merges nothing, and returns ORR_AGAIN. */
+bool orr_lww_export_is_early(OrrLww *lww, OrrBytes items);
+
 /* A member that the others have forgotten */
 
 /* Visits all items. Here and below, an item that a purge has yet to remove is a delete. */

@@ -8,14 +8,12 @@
  *   values.c    merging the items of others; conflicts
  *   stream.c    operations to and from the others
  *   beats.c     heartbeats: which operations each member has
- *   compare.c   asking for a comparison, and fetching what differs
- *   answers.c   answering that
- *   repair.c    the order of the items in these answers
+ *   compare.c   asking for a comparison, and fetching what differs; answers.c answers it
+ *   repair.c    the order of the items in these answers; renames.c holds some back
  *   clean.c     deletes that every member has
  *   dropped.c   writes that arrive after such a delete is gone
  *   purge.c     removing many items in the background
- *   evict.c     eviction
- *   blind.c     writes to evicted keys
+ *   evict.c     eviction; blind.c has the writes to evicted keys
  *   skew.c      the clocks of the others; new stamps
  *   exchange.c  tokens; export of single keys
  *
@@ -73,6 +71,7 @@ typedef enum Note {
     /* No blind write up to the mark takes the node's later sum. The node had that write when it
        added, or its earlier increments were replaced by then. */
     NOTE_INFORMED,
+    NOTE_RENAMED, /* The node has deleted the item in a RENAME (renames.h). */
 } Note;
 
 typedef struct Peer {
@@ -182,6 +181,8 @@ typedef struct Compare {
     bool refills;     /* the member has had room since the beginning */
     GArray *received; /* of uint64_t: hashes of the items that a rebuild has fetched */
     GByteArray *postponed; /* as in Source */
+    GByteArray *held;      /* These items wait for the rest of their slot (renames.h). */
+    GHashTable *held_keys; /* It has hashes of their keys. */
     GArray *history;       /* of OrrLwwSync */
 } Compare;
 
@@ -198,6 +199,7 @@ struct OrrLww {
     bool doubts_clock;  /* See orr_lww_doubt_clock(). */
     bool forgets_sums;  /* See orr_lww_forget_sums(). */
     bool requests_sync; /* See orr_lww_take_sync_request(). */
+    bool renames;       /* See orr_lww_set_renaming(). */
     bool holds_items;   /* See orr_lww_hold_items(). */
     OrrTime restamp_by; /* not 0: no item leaves, and by then wrong stamps are replaced */
 

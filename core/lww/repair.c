@@ -6,12 +6,15 @@
  * messages:
  *
  *     values  -->  values that were written meanwhile, in a few passes  -->  deletes
+ *
+ * The receiver merges the old names of RENAMEs when the slot has ended (renames.h). So the slot
+ * ends only after a pass during which no key was renamed.
  */
-#include "lww/member.h"
+#include "lww/renames.h"
 
 #include <orrery/slots.h>
 
-#define PASSES_MAX 4u /* This limit ends the repair of a slot that changes all the time. */
+#define PASSES_MAX 4u /* Only a RENAME causes more passes than these. */
 
 struct Repair {
     const Marks *peer_seen;
@@ -30,6 +33,7 @@ struct Repair {
     Marks *this_pass; /* The store had these operations when the pass began. */
     Marks *last_pass;
     bool was_interrupted; /* A message has ended during this pass. */
+    bool lacks_new_name;  /* This pass may have missed the new name of a renamed key. */
     bool sends_deletes;
     GByteArray *names; /* These items go next. */
     guint names_done;  /* So many bytes of the list have gone. */
@@ -89,6 +93,7 @@ clear_request(Repair *self)
     g_free(g_byte_array_steal(self->deletes, NULL));
     self->next_hash = self->names_done = self->next_slot = self->end_slot = 0;
     self->cursor.done = true;
+    self->lacks_new_name = false;
 }
 
 void
@@ -167,7 +172,18 @@ begin_pass(Repair *self, const OrrLww *lww)
     orr_marks_copy(self->last_pass, self->pass++ == 0 ? self->compared : self->this_pass);
     copy_stored_marks(self->this_pass, lww);
     self->cursor = orr_keyspace_cursor(self->slot, self->slot);
-    self->was_interrupted = false;
+    self->was_interrupted = self->lacks_new_name = false;
+}
+
+/* The first pass of a full request may leave out older values, too. */
+static void
+look_for_rename(Repair *self, const Item *item)
+{
+    bool is_cut = self->pass == 1 && self->hashes->len == WANTED_OF_SLOT_MAX;
+
+    self->lacks_new_name |=
+        (is_cut && orr_lww_is_renamed_beyond(self->peer_seen, &item->value)) ||
+        (self->was_interrupted && orr_lww_is_renamed_beyond(self->this_pass, &item->value));
 }
 
 /* Sending */
@@ -175,7 +191,7 @@ begin_pass(Repair *self, const OrrLww *lww)
 /* The item of a key precedes its fields, or else the receiver would take them for part of an
  * earlier life. `last` is the name that was sent before this one. */
 static void
-put_item(OrrLww *lww, const Item *item, const OrrLwwName *last)
+put_item(Repair *self, OrrLww *lww, const Item *item, const OrrLwwName *last)
 {
     const OrrLwwName *name = &item->name;
 
@@ -184,6 +200,7 @@ put_item(OrrLww *lww, const Item *item, const OrrLwwName *last)
         Item head = orr_lww_read_head(lww, name);
 
         if (head.digest != 0 && !lww_has_value(&head.value)) {
+            look_for_rename(self, &head);
             orr_lww_put_item(lww, &head, lww->message);
         }
     }
@@ -219,8 +236,9 @@ put_names(Repair *self, OrrLww *lww, size_t end)
 
         orr_lww_purge_item(lww, &name);
         item = orr_lww_read(lww, &name);
+        look_for_rename(self, &item);
         if (self->sends_deletes || !waits_for_values(lww, &item)) {
-            put_item(lww, &item, &last);
+            put_item(self, lww, &item, &last);
             last = name;
         } else if (self->pass == 1) {
             orr_put_name(self->deletes, &name);
@@ -236,7 +254,8 @@ put_names(Repair *self, OrrLww *lww, size_t end)
 static bool
 put_slot(Repair *self, OrrLww *lww, size_t end)
 {
-    while (self->names->len > 0 || !self->cursor.done || self->deletes->len > 0) {
+    while (self->names->len > 0 || !self->cursor.done || self->deletes->len > 0 ||
+           self->lacks_new_name) {
         if (lww->message->len >= end) {
             self->was_interrupted = true;
             return false;
@@ -245,9 +264,10 @@ put_slot(Repair *self, OrrLww *lww, size_t end)
             put_names(self, lww, end);
         } else if (!self->cursor.done) {
             orr_lww_walk(lww, &self->cursor, lww->batch_size / 2, list_item, self);
-        } else if (self->was_interrupted
-                       ? self->pass < PASSES_MAX
-                       : self->pass == 1 && self->hashes->len == WANTED_OF_SLOT_MAX) {
+        } else if (self->lacks_new_name ||
+                   (self->was_interrupted
+                        ? self->pass < PASSES_MAX
+                        : self->pass == 1 && self->hashes->len == WANTED_OF_SLOT_MAX)) {
             begin_pass(self, lww);
         } else {
             GByteArray *empty = self->names;
@@ -260,7 +280,7 @@ put_slot(Repair *self, OrrLww *lww, size_t end)
     return true;
 }
 
-bool
+RepairRest
 orr_repair_put(Repair *repair, OrrLww *lww, size_t size)
 {
     size_t end = lww->message->len + size;
@@ -270,7 +290,7 @@ orr_repair_put(Repair *repair, OrrLww *lww, size_t size)
         uint32_t slot = find_next_slot(repair, lww);
 
         if (slot >= ORR_SLOT_COUNT || lww->message->len >= end) {
-            return slot < ORR_SLOT_COUNT;
+            return slot < ORR_SLOT_COUNT ? REST_SLOTS : REST_NONE;
         }
         repair->slot = (uint16_t)slot;
         repair->next_slot = slot + 1;
@@ -279,5 +299,5 @@ orr_repair_put(Repair *repair, OrrLww *lww, size_t size)
         begin_pass(repair, lww);
         slot_end = lww->message->len + ORR_LWW_MESSAGE_SIZE;
     }
-    return true;
+    return REST_OF_SLOT;
 }

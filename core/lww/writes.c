@@ -55,6 +55,9 @@ write_item(OrrLww *self, const Item *item, OrrWrite write, int64_t hash_expire_m
     status = orr_merge_write(self->merger, &item->value, &write, &value);
     note_timely(self, &value, &stamp, orr_mark_of(&stamp), hash_expire_ms);
     orr_lww_note_blind(self, &item->value, &value);
+    if (self->renames) {
+        value = orr_lww_with_note(self, &value, &stamp, NOTE_RENAMED, orr_mark_of(&stamp));
+    }
     commit(self, status, &stamp, item, &value);
 }
 

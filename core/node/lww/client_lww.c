@@ -197,6 +197,14 @@ find_increment(const OrrCommandContext *context, int64_t *by)
     return true;
 }
 
+static bool
+deletes_old_name(const OrrCommandContext *context, const OrrRecord *record)
+{
+    return record->kind == ORR_RECORD_DELETE &&
+           (is_named(context, "rename") || is_named(context, "renamenx")) &&
+           orr_bytes_equal(record->key, context->args[1]);
+}
+
 static void
 write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *record)
 {
@@ -207,7 +215,9 @@ write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *r
     /* A transaction must reach the other members as a whole. */
     orr_lww_set_unlinking(node->lww.machine,
                           unlinks && !orr_transaction_is_running(context->client));
+    orr_lww_set_renaming(node->lww.machine, deletes_old_name(context, record));
     orr_node_lww_write(node, record);
+    orr_lww_set_renaming(node->lww.machine, false);
     orr_lww_set_unlinking(node->lww.machine, false);
 }
 

@@ -5,7 +5,7 @@
  * its own data. A mate sends only its token if the versions are too large, or if the command
  * names no key, or if the node may lack deletes that the mate has dropped. The node then waits
  * for all writes in that token. It also waits if the mate leaves out a hash of which it has
- * only a part.
+ * only a part, or sends the old name of a RENAME that has yet to arrive.
  *
  *     LWW_READ       index: client, epoch: round, body: (size u32, key) ...
  *     LWW_VERSIONS   the same,                    body: (size u32, token), (size u32, versions)
@@ -528,6 +528,18 @@ orr_reads_ask_again(OrrNode *node)
     orr_node_unpark(node);
 }
 
+static bool
+has_early_versions(const OrrNode *node, const OrrReads *reads)
+{
+    OrrReader reader = {orr_array_bytes(reads->fetched), false};
+    bool is_early = false;
+
+    while (!is_early && !reader.failed && reader.rest.size > 0) {
+        is_early = orr_lww_export_is_early(node->lww.machine, orr_take_sized(&reader));
+    }
+    return is_early;
+}
+
 /* The reason why the command cannot run yet, or NULL. A read of one field that has asked the
  * mates needs no more of its hash. */
 static const char *
@@ -562,6 +574,7 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     guint needed = answers_needed(node, context);
     const char *error;
     OrrReads *reads;
+    bool fetches_more;
 
     if (absent == NULL && !evicted.has_part &&
         ((needed == 0 && client->reads == NULL) || orr_forward_is_guest(node, client) ||
@@ -570,8 +583,11 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     }
     reads = present_reads(node, client);
     error = find_obstacle(node, context, needed, evicted.has_part);
-    if (((absent != NULL && fetch_evicted(node, client, &evicted)) || error != NULL) &&
-        orr_client_park(node, client)) {
+    fetches_more = absent != NULL && fetch_evicted(node, client, &evicted);
+    if (absent != NULL && has_early_versions(node, reads)) {
+        error = "TRYAGAIN Another member has renamed the key, and the new name has not arrived";
+    }
+    if ((fetches_more || error != NULL) && orr_client_park(node, client)) {
         return false;
     }
     if (absent != NULL) {

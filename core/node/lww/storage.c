@@ -336,11 +336,23 @@ orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
     }
 }
 
+/* A share with the count 0 is only a note. */
+static bool
+has_increments(const OrrVersioned *value)
+{
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (value->shares[i].count > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 list_item(void *context, const OrrLwwName *name, const OrrVersioned *value)
 {
     OrrNode *node = context;
-    bool is_delete = value->write.kind == ORR_WRITE_DELETE && value->share_count == 0;
+    bool is_delete = value->write.kind == ORR_WRITE_DELETE && !has_increments(value);
     OrrRecord record = {.kind = is_delete ? ORR_RECORD_DELETE : ORR_RECORD_STRING,
                         .wall_ms = MAX(value->write.stamp.wall_ms, value->expiry.stamp.wall_ms),
                         .key = name->key,

@@ -1,5 +1,6 @@
 /* The source of a repair may die after any message, so each state of the receiver must have the
  * values of renamed keys. */
+#include "lww/host.h"
 #include "lww_rig.h"
 
 #define S ORR_NS_PER_S
@@ -11,7 +12,11 @@ typedef struct Case {
     size_t value_size;   /* This is the size of their values. */
     bool renames_late;   /* The keys are renamed during the repair, and not during the cut. */
     bool must_be_atomic; /* No value may be under both names. */
+    bool rewrites;       /* The old name gets another value after each RENAME. */
+    unsigned rounds;     /* So often the keys are renamed again during the repair. */
 } Case;
+
+static const char *const NAMES[] = {"old", "new", "third"};
 
 static const char *
 key_of(const Case *trial, const char *name, unsigned index)
@@ -34,10 +39,18 @@ write_key(Rig *rig, const Case *trial, const char *name, unsigned index, const c
 }
 
 static void
-rename_key(Rig *rig, const Case *trial, unsigned index)
+rename_key(Rig *rig, const Case *trial, unsigned number)
 {
-    write_key(rig, trial, "new", index, "v");
-    write_key(rig, trial, "old", index, NULL);
+    const char *from = NAMES[number / KEYS % G_N_ELEMENTS(NAMES)];
+    unsigned index = number % KEYS;
+
+    write_key(rig, trial, NAMES[(number / KEYS + 1) % G_N_ELEMENTS(NAMES)], index, "v");
+    orr_lww_set_renaming(rig->members[0].lww, true);
+    rig_set(rig, 0, key_of(trial, from, index), NULL);
+    orr_lww_set_renaming(rig->members[0].lww, false);
+    if (trial->rewrites) {
+        write_key(rig, trial, from, index, "other");
+    }
 }
 
 static unsigned
@@ -46,10 +59,14 @@ count_torn(Rig *rig, const Case *trial)
     unsigned torn = 0;
 
     for (unsigned i = 0; i < KEYS; i++) {
-        bool has_old = *rig_get(rig, 1, key_of(trial, "old", i)) != '-';
-        bool has_new = *rig_get(rig, 1, key_of(trial, "new", i)) != '-';
+        unsigned copies = 0;
 
-        torn += has_old == has_new && (!has_old || trial->must_be_atomic);
+        for (size_t k = 0; k < G_N_ELEMENTS(NAMES); k++) {
+            char value = *rig_hget(rig, 1, key_of(trial, NAMES[k], i), i % 2 == 0 ? NULL : "f");
+
+            copies += value == 'u' || value == 'v';
+        }
+        torn += copies == 0 || (copies > 1 && trial->must_be_atomic);
     }
     return torn;
 }
@@ -87,10 +104,13 @@ watch_repair(Case trial)
         while (renamed < KEYS && rig_view(&rig, 1).keys > KEYS) {
             rename_key(&rig, &trial, renamed++);
         }
+        if (renamed >= KEYS && renamed < KEYS * (1 + trial.rounds)) {
+            rename_key(&rig, &trial, renamed++);
+        }
         torn += count_torn(&rig, &trial);
     }
 
-    T_EQ(renamed, KEYS);
+    T_EQ(renamed, KEYS * (1 + trial.rounds));
     T_EQ(torn, 0);
     T_TRUE(rig_is_equal(&rig));
     rig_clear(&rig);
@@ -127,13 +147,31 @@ test_a_large_slot_brings_later_values_before_deletes(void)
 static void
 test_a_slot_takes_two_requests(void)
 {
-    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 1});
+    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 1, .rewrites = true});
 }
 
 static void
 test_a_slot_has_too_many_differences_to_list(void)
 {
     watch_repair((Case){.slots = 1, .others = 60000, .value_size = 1, .renames_late = true});
+}
+
+/* A value is safe also if its old name has been written again. */
+static void
+test_a_rewritten_name_waits_for_the_new_one(void)
+{
+    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 500, .rewrites = true});
+}
+
+/* A value is safe also if it changes its name all through the repair. */
+static void
+test_a_key_is_renamed_again_and_again(void)
+{
+    Case trial = {.slots = 1, .others = 2000, .value_size = 500, .rounds = 100};
+
+    watch_repair(trial);
+    trial.rewrites = true;
+    watch_repair(trial);
 }
 
 /* The writes during each comparison exceed the backlog. The member catches up all the same. */
@@ -167,6 +205,8 @@ static const Test TESTS[] = {
     TEST(test_a_small_slot_brings_its_later_writes),
     TEST(test_a_large_slot_brings_deletes_last),
     TEST(test_a_large_slot_brings_later_values_before_deletes),
+    TEST(test_a_rewritten_name_waits_for_the_new_one),
+    TEST(test_a_key_is_renamed_again_and_again),
     TEST(test_a_slot_takes_two_requests),
     TEST(test_a_slot_has_too_many_differences_to_list),
 };

@@ -1,0 +1,103 @@
+#include "lww/renames.h"
+
+#include "base/xxh3.h"
+
+static bool
+is_rename_beyond(const Marks *marks, const OrrCounterShare *share)
+{
+    return share->count == 0 && share->number == NOTE_RENAMED &&
+           !orr_marks_have(marks, &share->stamp);
+}
+
+bool
+orr_lww_is_renamed_beyond(const Marks *marks, const OrrVersioned *value)
+{
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (is_rename_beyond(marks, &value->shares[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+orr_lww_set_renaming(OrrLww *lww, bool renames)
+{
+    lww->renames = renames;
+}
+
+/* Exports */
+
+/* A repair that has not finished may have brought the note, and with it the new name. */
+static bool
+awaits_rename(OrrLww *self, const OrrLwwName *name, const OrrCounterShare *note)
+{
+    Item item = orr_lww_read(self, name);
+    const OrrCounterShare *held = orr_lww_find_share(&item.value, note);
+    MarkOf rename = orr_marks_entry(&note->stamp);
+
+    return (held == NULL || held->sum < note->sum) && orr_lww_may_arrive(self, &rename);
+}
+
+bool
+orr_lww_export_is_early(OrrLww *lww, OrrBytes items)
+{
+    OrrLwwReader reader = {.rest = items};
+
+    orr_get_marks(&reader, lww->read[0]);
+    while (reader.rest.size > 0 && !reader.failed) {
+        OrrLwwName name = orr_get_name(&reader);
+        OrrVersioned value = orr_get_versioned(&reader, lww->shares.received);
+
+        for (size_t i = 0; i < value.share_count && !reader.failed; i++) {
+            if (is_rename_beyond(lww->seen, &value.shares[i]) &&
+                orr_lww_fits(&name, value.write.bytes) &&
+                awaits_rename(lww, &name, &value.shares[i])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Repairs */
+
+static gpointer
+hash_of(OrrBytes key)
+{
+    return GUINT_TO_POINTER((guint)orr_xxh3(key, 0));
+}
+
+bool
+orr_lww_is_held(const OrrLww *self, OrrBytes key)
+{
+    return self->compare.held->len > 0 &&
+           g_hash_table_contains(self->compare.held_keys, hash_of(key));
+}
+
+/* The sender takes its stamps for accepted when this member has read them. */
+bool
+orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer)
+{
+    OrrLwwReader after = *reader;
+    OrrLwwName name = orr_get_name(&after);
+    OrrVersioned value = orr_get_versioned(&after, self->shares.received);
+
+    if (after.failed ||
+        !(orr_lww_is_held(self, name.key) || orr_lww_is_renamed_beyond(self->seen, &value)) ||
+        !orr_lww_accept(self, peer, &value)) {
+        return false;
+    }
+    orr_put_raw(self->compare.held,
+                orr_bytes(reader->rest.data, reader->rest.size - after.rest.size));
+    g_hash_table_add(self->compare.held_keys, hash_of(name.key));
+    *reader = after;
+    return true;
+}
+
+void
+orr_lww_clear_held(OrrLww *self)
+{
+    g_free(g_byte_array_steal(self->compare.held, NULL));
+    g_hash_table_remove_all(self->compare.held_keys);
+}
