@@ -56,6 +56,12 @@ evicts_all_keys(const OrrNode *node)
 }
 
 static bool
+is_evictable(const OrrNode *node, const OrrValue *value)
+{
+    return evicts_all_keys(node) || value->expire_ms != ORR_EXPIRE_NEVER;
+}
+
+static bool
 is_full(const OrrNode *node)
 {
     size_t maxmemory = node->config.settings.maxmemory;
@@ -126,12 +132,25 @@ orr_node_lww_take_room(OrrNode *node, bool *has_room)
 
 /* Strays. The primary deletes only its own keys of a slot that has left. The other members may
  * have more, and would serve them if the slot returned. They evict them, because their maps may
- * be out of date, and a delete would then take the keys of all members. */
+ * be out of date, and a delete would then take the keys of all members.
+ *
+ * A key can arrive before the news that its slot has come to the shard. So in a slot with such
+ * arrivals, a member evicts only what its policy allows. */
+
+typedef struct Strays {
+    const OrrNode *node;
+    bool takes_all;
+    GPtrArray *keys;
+} Strays;
 
 static bool
-copy_key(const OrrValue *value, void *keys)
+copy_key(const OrrValue *value, void *context)
 {
-    g_ptr_array_add(keys, g_bytes_new(value->key.data, value->key.size));
+    Strays *strays = context;
+
+    if (strays->takes_all || is_evictable(strays->node, value)) {
+        g_ptr_array_add(strays->keys, g_bytes_new(value->key.data, value->key.size));
+    }
     return true;
 }
 
@@ -139,14 +158,20 @@ copy_key(const OrrValue *value, void *keys)
 static bool
 evict_slot(OrrNode *node, uint16_t slot)
 {
+    OrrSlotSet *arrivals = &node->lww.inside->arrivals;
+    bool takes_all = !orr_slot_set_has(arrivals, slot);
     uint64_t cursor = 0;
 
+    if (!orr_node_is_foreign(node, slot)) {
+        orr_slot_set_put(arrivals, slot, !takes_all && !orr_node_owns(node, slot));
+        return true;
+    }
     do {
         g_autoptr(GPtrArray) keys =
             g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
 
         cursor = orr_keyspace_scan_slot(node->keyspace, slot, cursor, 1, ORR_ANY_TIME, copy_key,
-                                        keys);
+                                        &(Strays){node, takes_all, keys});
         for (guint i = 0; i < keys->len; i++) {
             if (!orr_node_lww_evict(node, orr_bytes_of_key(g_ptr_array_index(keys, i)))) {
                 return false;
@@ -168,8 +193,7 @@ orr_lww_cache_evict_strays(OrrNode *node)
         return;
     }
     slot = orr_keyspace_next_slot(node->keyspace, slot);
-    while (slot < ORR_SLOT_COUNT &&
-           (!orr_node_is_foreign(node, (uint16_t)slot) || evict_slot(node, (uint16_t)slot))) {
+    while (slot < ORR_SLOT_COUNT && evict_slot(node, (uint16_t)slot)) {
         slot = orr_keyspace_next_slot(node->keyspace, slot + 1);
     }
     self->cache.slots_digest = digest;
@@ -345,8 +369,7 @@ evict_part(OrrNode *node, Part *part)
 
     if (!find_hash(node, part, &hash)) {
         ends = true;
-    } else if (is_cache(node) &&
-               (part->is_last || evicts_all_keys(node) || hash.expire_ms != ORR_EXPIRE_NEVER)) {
+    } else if (is_cache(node) && (part->is_last || is_evictable(node, &hash))) {
         ends = orr_node_lww_evict(node, part->key);
     } else {
         OrrStatus status = fetch_rest(node, part);

@@ -111,6 +111,7 @@ typedef struct OrrLwwInside {
     /* This member may have a key of another shard's slot, such as the late part of an import
      * that has failed. A primary looks for such keys when no range is moving. */
     bool has_strays;
+    OrrSlotSet arrivals; /* Keys have come to these slots while the shard did not own them. */
     /* The member is forgotten, or has yet to enter the log again. Its slots may have moved. */
     bool was_forgotten;
     bool refills; /* It is `filling` for that reason, and has listed its own writes. Stored. */

@@ -109,8 +109,13 @@ on_changed(void *context, const OrrRecord *record)
     }
     orr_expiry_note_first(node, record);
     orr_node_show(node, record);
-    if ((record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
-        (node->life != ORR_LIFE_UP || !orr_node_owns(node, record->slot))) {
+    if (record->kind != ORR_RECORD_STRING && record->kind != ORR_RECORD_HASH_FIELD) {
+        return;
+    }
+    bool is_stray = node->life != ORR_LIFE_UP || !orr_node_owns(node, record->slot);
+
+    orr_slot_set_put(&self->arrivals, record->slot, is_stray);
+    if (is_stray) {
         self->has_strays = true;
         self->cache.stray_slot = MIN(self->cache.stray_slot, record->slot);
     }
