@@ -77,6 +77,7 @@ forward_new(const OrrNode *node, const OrrCommandContext *context, OrrMergeKind 
     forward->client = client->id;
     forward->protocol = client->protocol;
     forward->writes = (context->command->flags & ORR_COMMAND_WRITE) != 0;
+    forward->may_defer = orr_forward_deletes(context->command);
     return forward;
 }
 
@@ -347,11 +348,12 @@ fail_part(OrrForwardPart *part)
 
     if (!orr_id_is_none(&part->member)) {
         orr_id_format(&part->member, id);
-        g_snprintf(text, sizeof text,
-                   "-IOERR member %s has not confirmed the new expiry, and its new fields may "
-                   "keep the old one (lww, hash-slot-by: field): repeat the command when it is "
-                   "back, or stop it and run CLUSTER FORGET\r\n",
-                   id);
+        g_snprintf(
+            text, sizeof text,
+            "-IOERR member %s has not confirmed the command, and its new fields may "
+            "keep the old expiry (lww, hash-slot-by: field): repeat the command when it is "
+            "back, or stop it and run CLUSTER FORGET\r\n",
+            id);
     }
     g_byte_array_set_size(part->answer, 0);
     g_byte_array_append(part->answer, (const guint8 *)text, (guint)strlen(text));
@@ -444,6 +446,7 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
 
     move.flags = (uint8_t)(ORR_FORWARD_TIMED | (part->asking ? ORR_FORWARD_ASKING : 0u) |
                            (part->all ? ORR_FORWARD_ALL : 0u) |
+                           (forward->may_defer ? ORR_FORWARD_MAY_DEFER : 0u) |
                            (forward->asked != NULL ? ORR_FORWARD_ONLY_FIELDS : 0u));
     move.verdict = (uint8_t)protocol;
     if (owner != NULL) {
@@ -609,8 +612,8 @@ look_after(OrrNode *node, OrrForward *forward, OrrEffects *out)
     if (!done && forward->asked != NULL) {
         orr_expiry_hurry(node, forward);
     }
-    return done && (forward->asks_members || (orr_whole_is_covered(node, forward) &&
-                                              !orr_expiry_tell_members(node, forward)));
+    return done && (forward->asks_members || orr_whole_is_covered(node, forward)) &&
+           !orr_expiry_tell_members(node, forward);
 }
 
 /* The answer waits for other nodes, so the gate does not hold it and cannot revoke it. */
@@ -677,17 +680,10 @@ orr_node_forward_begin(OrrNode *node)
     node->forward.list = g_ptr_array_new();
 }
 
-static void
-free_forward(gpointer forward, gpointer context)
-{
-    (void)context;
-    orr_forward_free(forward);
-}
-
 void
 orr_node_forward_free(OrrNode *node)
 {
-    g_ptr_array_foreach(node->forward.list, free_forward, NULL);
+    g_ptr_array_set_free_func(node->forward.list, orr_forward_free);
     g_ptr_array_unref(node->forward.list);
     orr_expiries_free(node->forward.expiries);
     orr_forward_guest_free(node);

@@ -42,6 +42,9 @@ enum {
     ORR_FORWARD_ONLY_FIELDS = ORR_FORWARD_HAS_FIELDS,
     /* FORWARDED, after a change of an expiry: all members of the sender's shard take writes. */
     ORR_FORWARD_MERGES = 1u << 6,
+    /* FORWARD: under lww, a delete leaves a hash that expires. Its answer then has
+     * ORR_FORWARD_HAS_FIELDS. Releases before 0.4.0 ignore this. */
+    ORR_FORWARD_MAY_DEFER = ORR_FORWARD_MERGES,
     /* FORWARDED, after a change of an expiry: the sender has a string of that name. */
     ORR_FORWARD_HAS_STRING = 1u << 7,
 };
@@ -88,6 +91,7 @@ typedef struct OrrForward {
     bool writes;
     bool wrote_here;   /* This node has run a part of the write itself. */
     bool asks_members; /* orr_expiry_tell_members() has added parts */
+    bool may_defer;    /* The command is a delete, and its parts have ORR_FORWARD_MAY_DEFER. */
     bool is_finished;
     OrrTime until;
     OrrTime round_at;      /* since then all shards have been asked */
@@ -161,6 +165,8 @@ void orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrFor
 /* All parts are answered. False if slots or keys were handed over between two answers, so that
  * some counted twice or not at all: the shards concerned are then asked again. */
 bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
+/* The merge needs the parts of each group side by side. */
+void orr_whole_sort_parts(OrrForward *forward);
 /* True, with an error in `reply`, while a slot has lost its owner. The former owner keeps the
  * keys of that slot, and serves them if it gets the slot back. */
 bool orr_whole_is_unreachable(const OrrNode *node, OrrReply *reply);
@@ -178,7 +184,7 @@ void orr_expiry_ask(OrrNode *node, const OrrRecord *record);
 void orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key);
 /* The flags for the head of the answer to a command on the whole key. */
 uint8_t orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key);
-/* All shards have answered. True if the command now goes to their other members, too. */
+/* All parts are answered. True if the command now goes to other members of the shards, too. */
 bool orr_expiry_tell_members(const OrrNode *node, OrrForward *forward);
 /* The members have answered. If none has fields, those that are out of reach do not count. */
 void orr_expiry_members_told(OrrForward *forward);
@@ -190,6 +196,8 @@ void orr_expiry_drop(OrrForward *forward);
 /* forward_merge.c */
 /* How answers to this command are merged; ORR_MERGE_NONE: it has no parts. */
 OrrMergeKind orr_merge_kind(const OrrCommand *command);
+/* True for DEL and UNLINK. */
+bool orr_forward_deletes(const OrrCommand *command);
 /* Adds the whole answer to the reply. `answers` of GByteArray, `groups` as many. */
 void orr_merge_answers(OrrMergeKind kind, GByteArray *const *answers, const unsigned *groups,
                        size_t count, OrrReply *reply);

@@ -11,7 +11,13 @@
  * answer is about another one, and counts for nothing.
  *
  * Under lww another member of a shard may add a field meanwhile, with the old deadline. So a
- * change of the expiry goes to all members, and the client gets an error if one is missing. */
+ * change of the expiry goes to all members, and the client gets an error if one is missing.
+ *
+ * So does a delete of a hash that expires. It first makes sure that all members answer, because
+ * a repeated delete would find no hash, and would succeed without the missing member:
+ *
+ *     shards: DEL, unless it expires  -->  their other members: EXISTS  -->  all: DEL
+ */
 #include "node/clients/forward.h"
 
 #include "base/xxh3.h"
@@ -289,6 +295,22 @@ orr_expiry_answered(OrrNode *node, OrrForward *forward)
     begin_some(node);
 }
 
+static bool
+has_expiring_part(const OrrNode *node, OrrBytes key)
+{
+    OrrValue part;
+
+    for (uint32_t slot = orr_whole_next(node, key, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_whole_next(node, key, slot + 1)) {
+        if (orr_keyspace_get(node->keyspace, (uint16_t)slot, key, ORR_ANY_TIME, &part) ==
+                ORR_OK &&
+            part.type == ORR_KEY_HASH && part.expire_ms != ORR_EXPIRE_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint8_t
 orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key)
 {
@@ -298,6 +320,10 @@ orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key)
                                        node->context.cluster_ms, &value) == ORR_OK &&
                       value.type == ORR_KEY_STRING;
 
+    if (orr_forward_deletes(command) && node->era.kind->merges) {
+        return ORR_FORWARD_MERGES |
+               (has_expiring_part(node, key) ? ORR_FORWARD_HAS_FIELDS : 0u);
+    }
     if ((command->flags & ORR_COMMAND_WRITE) == 0 ||
         (strstr(command->name, "expire") == NULL && strcmp(command->name, "persist") != 0)) {
         return 0;
@@ -308,7 +334,8 @@ orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key)
 }
 
 static void
-add_mates(const OrrNode *node, OrrForward *forward, const OrrForwardPart *answered)
+add_mates(const OrrNode *node, OrrForward *forward, const OrrForwardPart *answered,
+          GBytes *words)
 {
     const OrrShard *shard = orr_members_shard(node->context.members, &answered->shard);
 
@@ -316,13 +343,29 @@ add_mates(const OrrNode *node, OrrForward *forward, const OrrForwardPart *answer
          mate = mate->next_mate) {
         if (mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
             !orr_id_equal(&mate->id, &answered->asked_of)) {
-            OrrForwardPart *part = orr_forward_add_words(forward, answered->words, 0);
+            OrrForwardPart *part = orr_forward_add_words(forward, words, answered->group);
 
             part->all = true;
             part->shard = answered->shard;
             part->member = mate->id;
         }
     }
+}
+
+/* The other members of each lww shard get `words`, or with NULL the question of that group. */
+static void
+ask_members(const OrrNode *node, OrrForward *forward, unsigned group, GBytes *words)
+{
+    for (guint i = 0, count = forward->parts->len; i < count; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (part->group == group && (part->flags & ORR_FORWARD_MERGES) != 0 &&
+            !part->is_repeated) {
+            add_mates(node, forward, part, words != NULL ? words : part->words);
+            forward->asks_members = true;
+        }
+    }
+    forward->until = orr_forward_patience(node);
 }
 
 static bool
@@ -349,25 +392,83 @@ orr_expiry_members_told(OrrForward *forward)
     }
 }
 
+/* Returns false, and changes nothing, if a shard or a member has failed. */
+static bool
+end_probes(OrrForward *forward)
+{
+    for (guint i = 0; i < forward->parts->len; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (part->answer->len == 0 || part->answer->data[0] == '-') {
+            return false;
+        }
+    }
+    for (guint i = forward->parts->len; i-- > 0;) {
+        if (!orr_id_is_none(
+                &((OrrForwardPart *)g_ptr_array_index(forward->parts, i))->member)) {
+            g_ptr_array_remove_index(forward->parts, i);
+        }
+    }
+    return true;
+}
+
+static void
+run_deferred_deletes(const OrrNode *node, OrrForward *forward)
+{
+    unsigned group = 0;
+
+    forward->may_defer = false;
+    for (guint i = 0, count = forward->parts->len; i < count; i++) {
+        OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if ((part->flags & ORR_FORWARD_HAS_FIELDS) == 0) {
+            continue;
+        }
+        if (part->group != group) {
+            group = part->group;
+            ask_members(node, forward, group, NULL);
+        }
+        part->member = part->asked_of;
+        part->done = false;
+        g_byte_array_set_size(part->answer, 0);
+    }
+    orr_whole_sort_parts(forward);
+}
+
+/* The same members serve all keys, so one round of probes is enough. */
+static bool
+continue_delete(const OrrNode *node, OrrForward *forward)
+{
+    OrrBytes probe[2] = {orr_bytes_of_string("EXISTS"), ORR_BYTES_EMPTY};
+
+    if (!has_flag(forward, ORR_FORWARD_HAS_FIELDS) || !end_probes(forward)) {
+        return false;
+    }
+    if (!forward->asks_members) {
+        g_autoptr(GBytes) words = orr_forward_encode(probe, G_N_ELEMENTS(probe));
+        guint count = forward->parts->len;
+
+        ask_members(node, forward, 1, words);
+        if (forward->parts->len > count) {
+            return true;
+        }
+    }
+    run_deferred_deletes(node, forward);
+    return true;
+}
+
 /* A key that no shard has shown may be a hash that the answering members have evicted. */
 bool
 orr_expiry_tell_members(const OrrNode *node, OrrForward *forward)
 {
     guint count = forward->parts->len;
-    bool may_be_hash =
-        has_flag(forward, ORR_FORWARD_HAS_FIELDS) || !has_flag(forward, ORR_FORWARD_HAS_STRING);
 
-    for (guint i = 0; i < count && may_be_hash; i++) {
-        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
-
-        if ((part->flags & ORR_FORWARD_MERGES) != 0 && !part->is_repeated) {
-            add_mates(node, forward, part);
-        }
+    if (forward->may_defer) {
+        return continue_delete(node, forward);
     }
-    if (forward->parts->len == count) {
-        return false;
+    if (!forward->asks_members && (has_flag(forward, ORR_FORWARD_HAS_FIELDS) ||
+                                   !has_flag(forward, ORR_FORWARD_HAS_STRING))) {
+        ask_members(node, forward, 0, NULL);
     }
-    forward->asks_members = true;
-    forward->until = orr_forward_patience(node);
-    return true;
+    return forward->parts->len > count;
 }

@@ -34,6 +34,12 @@ orr_merge_kind(const OrrCommand *command)
     return ORR_MERGE_NONE;
 }
 
+bool
+orr_forward_deletes(const OrrCommand *command)
+{
+    return strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
+}
+
 static OrrBytes
 bytes_of(const GByteArray *array)
 {

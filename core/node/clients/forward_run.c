@@ -73,12 +73,6 @@ delete_one(OrrNode *node, const OrrCommandContext *context)
     }
 }
 
-static bool
-deletes(const OrrCommand *command)
-{
-    return strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
-}
-
 static void
 run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot)
 {
@@ -87,7 +81,7 @@ run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot
 
     context.slot = slot;
     context.slot_known = true;
-    if (deletes(item->command) && !node->era.kind->merges) {
+    if (orr_forward_deletes(item->command) && !node->era.kind->merges) {
         delete_one(node, &context);
     } else {
         orr_client_call(node, &context);
@@ -97,8 +91,9 @@ run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot
 static uint32_t
 next_slot(const OrrNode *node, const OrrPipelined *item, uint32_t from)
 {
-    return deletes(item->command) ? orr_whole_next_to_delete(node, item->args[1], from)
-                                  : orr_whole_next(node, item->args[1], from);
+    return orr_forward_deletes(item->command)
+               ? orr_whole_next_to_delete(node, item->args[1], from)
+               : orr_whole_next(node, item->args[1], from);
 }
 
 static bool
@@ -178,7 +173,12 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
     } else {
         orr_expiry_on_command(node, item->command, item->args[1]);
         head.flags = orr_expiry_flags(node, item->command, item->args[1]);
-        run_all(node, guest, item, (flags & ORR_FORWARD_ONLY_FIELDS) != 0, answer);
+        if ((flags & ORR_FORWARD_MAY_DEFER) != 0 &&
+            (head.flags & ORR_FORWARD_HAS_FIELDS) != 0) {
+            orr_reply_integer(node->reply, 0);
+        } else {
+            run_all(node, guest, item, (flags & ORR_FORWARD_ONLY_FIELDS) != 0, answer);
+        }
         orr_whole_tell_moves(node, item, &head);
     }
     take_reply(node, answer);

@@ -182,6 +182,12 @@ by_group(gconstpointer a, gconstpointer b)
     return (x->group > y->group) - (x->group < y->group);
 }
 
+void
+orr_whole_sort_parts(OrrForward *forward)
+{
+    g_ptr_array_sort(forward->parts, by_group); /* stable */
+}
+
 /* A part of the key that moves between the answers of two shards is in none of them, or in
  * both. So all shards are asked again. The writes among these commands may be repeated, and the
  * greatest answer counts. */
@@ -226,7 +232,7 @@ orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
     if (covered && forward->parts->len == count) {
         return true;
     }
-    g_ptr_array_sort(forward->parts, by_group); /* stable */
+    orr_whole_sort_parts(forward);
     return false;
 }
 
