@@ -286,7 +286,9 @@ sim_lww_hold(LwwMember *member, LwwItem *item, const OrrVersioned *value)
         copy->expiry = value->expiry;
     }
     item->expires |= value->expiry.expire_ms != 0;
-    item->counts |= value->share_count > 0;
+    for (size_t i = 0; i < value->share_count; i++) {
+        item->counts |= value->shares[i].count > 0; /* Any other share is only a note. */
+    }
     item->equal_in = 0;
     member->changed = true;
 }
