@@ -264,10 +264,12 @@ ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, GArray *cl
     return false;
 }
 
+/* Slots that this node has proposed to give away are still here, but may leave at any time. */
 static bool
 wants_slots_back(const OrrNode *node)
 {
     return !orr_node_self(node)->probe.slow && node->drain.count > 0 && orr_node_leads(node) &&
+           !orr_map_is_undecided(node, ORR_MAP_MOVE_COMMIT) &&
            node->now.mono_ns >= node->rebalance->behind_until;
 }
 
