@@ -107,9 +107,25 @@ needs_vote_of(const OrrNode *node, const OrrId *gone, uint64_t round, bool old)
     return listed_lead > 0 && answering_lead <= 0;
 }
 
+/* True if the leader has yet to apply a configuration or a FORGET. */
+static bool
+may_lose_voter(const OrrRaft *raft)
+{
+    for (uint64_t index = raft->applied + 1; index <= raft->state.log.last; index++) {
+        OrrMapEntry entry;
+
+        if (index <= raft->state.log.base || index == raft->members.index ||
+            (orr_map_entry_decode(orr_raft_log_entry(&raft->state.log, index).content,
+                                  &entry) &&
+             entry.type == ORR_MAP_ENTRY_FORGET)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Nodes refuse the frames of a forgotten voter, so the others must show that they are a
- * majority. The proposer repeats its entry until they have. An unapplied entry may be the
- * FORGET of one of them. */
+ * majority. The proposer repeats its entry until they have. */
 static bool
 may_forget(OrrNode *node, const OrrMapEntry *entry)
 {
@@ -125,7 +141,7 @@ may_forget(OrrNode *node, const OrrMapEntry *entry)
         peer->forget.round = raft->round;
         (void)orr_raft_read(raft); /* A read makes the leader send a heartbeat at once. */
     }
-    return raft->applied == raft->state.log.last &&
+    return !may_lose_voter(raft) &&
            !needs_vote_of(node, &entry->subject, peer->forget.round, false) &&
            !(raft->members.joint &&
              needs_vote_of(node, &entry->subject, peer->forget.round, true));
