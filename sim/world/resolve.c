@@ -192,7 +192,8 @@ votes_now(SimWorld *world, const SimHost *host)
 {
     const OrrNodeView *view = sim_host_view(&world->hosts[host->index]);
 
-    if (host->spec->settings.voters == ORR_VOTERS_ALL) {
+    if (host->spec->settings.voters == ORR_VOTERS_ALL &&
+        host->spec->settings.coordination != ORR_COORDINATION_RAFT) {
         return host->process != SIM_PROCESS_ABSENT;
     }
     /* a primary whose process is dead is a voter all the same */
