@@ -1,6 +1,8 @@
 /* The hunt draws runs here in which a node behind a cut has an outdated map of the slots. */
 #include "timeline.h"
 
+#include <orrery/slots.h>
+
 static void
 draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
           unsigned lasts_ms)
@@ -129,6 +131,58 @@ draw_return(Timeline *self, unsigned first_owner, unsigned taker, unsigned back_
     }
 }
 
+/* In these runs the log decides on an entry long after its proposer has stopped waiting:
+ *
+ *     |------ the owner reaches the leader only through another node ------|
+ *                     ^ it proposes a change
+ *                    |--------- the entry or its verdict is held up ---------|
+ *                             ^         ^ operators go on                ^  ^
+ */
+static void
+draw_late_verdict(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned cut_ms = 3 * FIRST_MS;
+    unsigned change_ms = cut_ms + sim_draw_between_ms(draw, 75, 400);
+    unsigned jam_ms = change_ms - 1 + sim_templates_number(templates, "{0|0|0|0|0|0|2|8}");
+    /* A proposer waits for a node timeout or 4 s, and for one more lease if slots change hands.
+     */
+    unsigned healed_ms =
+        change_ms + MAX(draw->timeout_ms, 4000u) + sim_draw_between_ms(draw, 50, 300);
+    unsigned end_ms = healed_ms + sim_draw_between_ms(draw, 0, 250) - draw->timeout_ms / 2;
+    unsigned owner = draw->home;
+    unsigned other = draw->away;
+
+    sim_templates_add(templates, "idle-slot", "%u", (draw->busy.last + 1u) % ORR_SLOT_COUNT);
+    set_ends(draw, owner, other);
+    sim_draw_narrow_operations(self);
+    draw_from(self, sim_hunt_detours, "{source}", cut_ms, healed_ms - cut_ms);
+    if (sim_templates_chance(templates, 60)) {
+        draw_from(self, sim_hunt_gifts, "{source}", change_ms, 0);
+    }
+    if (sim_templates_chance(templates, 60)) {
+        draw_from(self, sim_hunt_proposals, "{source}", change_ms, 0);
+    } else {
+        sim_draw_operations(self, "{1|2}", change_ms, end_ms - change_ms);
+    }
+    set_ends(draw, owner, other); /* Each drawn move may swap them. */
+    draw_from(self, sim_hunt_jams, "{source}", jam_ms, end_ms - jam_ms);
+    for (unsigned i = sim_templates_number(templates, "{0|1|2|4}"); i > 0; i--) {
+        unsigned at_ms = end_ms - sim_draw_span_ms(draw, end_ms - jam_ms);
+        unsigned kind = sim_templates_below(templates, 10);
+
+        set_ends(draw, owner, other);
+        if (kind < 2) {
+            sim_draw_operations(self, "1", at_ms, draw->timeout_ms);
+        } else {
+            draw_from(self, kind < 5 ? sim_hunt_owner_changes : sim_hunt_later_changes,
+                      "{member}", at_ms, sim_draw_between_ms(draw, 10, 300));
+        }
+    }
+    draw->settle_ms = MAX(self->last_ms, MAX(healed_ms, end_ms)) + 2 * draw->timeout_ms;
+}
+
 /* In these runs the operators give the slot of an absent shard to one shard after another:
  *
  *     ^ the owner changes its replication
@@ -137,8 +191,8 @@ draw_return(Timeline *self, unsigned first_owner, unsigned taker, unsigned back_
  *                     ^  ^   ^ the new owner fails, or passes the slot on
  *                                                  ^   ^  ^  ^ or gives it back
  */
-void
-sim_draw_reassignments(Timeline *self)
+static void
+draw_absence(Timeline *self)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
@@ -183,4 +237,18 @@ sim_draw_reassignments(Timeline *self)
         }
     }
     draw->settle_ms = MAX(self->last_ms, cut_ms + lasts_ms) + 2 * draw->timeout_ms;
+}
+
+/* The choice has a stream of its own, so that it shifts no draw of the other runs. */
+void
+sim_draw_reassignments(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    OrrRng rng = orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("late verdict"));
+
+    if ((draw->traits & HUNT_RAFT) != 0 && orr_rng_below(&rng, 5) < 2) {
+        draw_late_verdict(self);
+    } else {
+        draw_absence(self);
+    }
 }

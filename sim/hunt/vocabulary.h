@@ -142,6 +142,10 @@ extern const SimHuntRow sim_hunt_absences[];
 extern const SimHuntRow sim_hunt_seizures[];
 extern const SimHuntRow sim_hunt_returns[];
 extern const SimHuntRow sim_hunt_owner_changes[];
+extern const SimHuntRow sim_hunt_detours[];
+extern const SimHuntRow sim_hunt_gifts[];
+extern const SimHuntRow sim_hunt_proposals[];
+extern const SimHuntRow sim_hunt_jams[];
 /* In these tables the weight is a chance in percent, and each row is drawn by itself. */
 extern const SimHuntRow sim_hunt_settings[];
 extern const SimHuntRow sim_hunt_machines[];

@@ -95,3 +95,47 @@ const SimHuntRow sim_hunt_returns[] = {
      CLOSE_SLOT},
     {0},
 };
+
+/* The language cannot name the Raft leader, so these rows cut the links to several nodes. */
+const SimHuntRow sim_hunt_detours[] = {
+    {6, "{cut|cut|hold} {node} <-> voters except {node}  for {lasts}", 0, 0, 0, NULL},
+    {6, "cut shard {shard} <-> voters except shard {shard}  for {lasts}", 0, 0, 0, NULL},
+    {1, "{cut|hold} {node} {arrow} any except {node} {any-node}  for {lasts}", 0, 0, 0, NULL},
+    {2, "{cut|hold} {node} {arrow} random {1|2} of voters  for {lasts}", 0, 0, 0, NULL},
+    {1, "cut voters <-> voters  for {lasts}", 0, 0, 0, NULL},
+    {1, "partition {bridge|majorities-ring}  for {lasts}", HUNT_NODES, 0, 0, NULL},
+    {0},
+};
+
+/* An owner without a lease can give an empty slot away, and the receiver serves it at once. */
+const SimHuntRow sim_hunt_gifts[] = {
+    {1, "admin {node} CLUSTER SETSLOT {idle-slot} NODE {target}", HUNT_SHARDS, HUNT_RESETS, 0,
+     NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_proposals[] = {
+    {3, "admin {node} CLUSTER DELSLOTS {one-slot}", HUNT_SHARDS, HUNT_RESETS, SEIZES, ADD_SLOT},
+    {2, "admin {node} CLUSTER MIGRATESLOTS SLOTSRANGE {busy-range} NODE {target}", HUNT_SHARDS,
+     0, HUNT_PLANS, NULL},
+    {1, "migrate slots {one-slot} from {node} to {target}", HUNT_SHARDS, HUNT_RESETS, SEIZES,
+     CLOSE_SLOT},
+    {1, "admin {node} CLUSTER BUMPEPOCH", 0, 0, 0, NULL},
+    {1, "admin shard {shard} CONFIG SET active-replica {yes|no}", HUNT_TUNABLE, HUNT_CACHE,
+     BOTH_KINDS, LAST_KIND},
+    {2, "failover {replica}", HUNT_REPLICAS, 0, 0, NULL},
+    {1, "failover {replica} force", HUNT_REPLICAS, 0, HUNT_FORCED, NULL},
+    {1, "admin {member} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, SHIFTS, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_jams[] = {
+    {1, "{hold|cut} any -> {node}  for {lasts}", 0, 0, 0, NULL},
+    {6, "hold {node} {arrow} any  for {lasts}", 0, 0, 0, NULL},
+    {6, "hold {any except voters|any except voters|{any-node}} -> voters  for {lasts}", 0, 0, 0,
+     NULL},
+    {1, "{isolate|pause} {{node}|random 1 of voters}  for {lasts}", 0, 0, 0, NULL},
+    /* The voters go on granting leases, but commit late. */
+    {1, "disk slow voters sync {2|3}s  for {lasts}", 0, 0, HUNT_SLOW_DISK, NULL},
+    {0},
+};
