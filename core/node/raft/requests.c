@@ -392,17 +392,18 @@ find_expired(const OrrNode *node)
     return NULL;
 }
 
-/* `but` is a type to leave out, or ORR_MAP_ENTRY_TYPES. */
+/* A FORGET does not pass another one: over slow disks neither would get its verdict. */
 static OrrLogRequest *
-find_ready(const OrrNode *node, OrrMapEntryType but)
+find_ready(const OrrNode *node)
 {
     const OrrLogRequests *self = &node->consensus->requests;
+    bool forgets = self->current != NULL && self->entry.type == ORR_MAP_ENTRY_FORGET;
 
     for (GList *at = self->queue.head; at != NULL; at = at->next) {
         OrrLogRequest *request = at->data;
 
-        if (request != self->current && request->entry.type != but &&
-            node->now.mono_ns >= request->not_before) {
+        if (request != self->current && node->now.mono_ns >= request->not_before &&
+            !(forgets && request->entry.type == ORR_MAP_ENTRY_FORGET)) {
             return request;
         }
     }
@@ -440,10 +441,10 @@ send_current(OrrNode *node, OrrEffects *out)
     OrrLogRequests *self = &node->consensus->requests;
     OrrMapEntryType type = self->entry.type;
 
-    /* The leader may deny these three for long, so they let requests of other types pass. */
+    /* The leader may deny these three for long, so they let other requests pass. */
     if ((type == ORR_MAP_ENTRY_PRIMARY || type == ORR_MAP_ENTRY_FENCE ||
          type == ORR_MAP_ENTRY_FORGET) &&
-        self->attempts > 3 && find_ready(node, type) != NULL) {
+        self->attempts > 3 && find_ready(node) != NULL) {
         postpone(node, self->current, 0);
         node->consensus->due = true;
         return;
@@ -479,7 +480,7 @@ orr_log_requests_work(OrrNode *node, OrrEffects *out)
         orr_log_request_end(node, request, error_of_expired(request));
     }
     while (kind->joined && !kind->leaving && self->current == NULL &&
-           (request = find_ready(node, ORR_MAP_ENTRY_TYPES)) != NULL) {
+           (request = find_ready(node)) != NULL) {
         begin(node, request);
     }
     if (node->now.mono_ns >= self->again_at && self->current != NULL) {
