@@ -177,6 +177,8 @@ forget(OrrClusterMap *map, const OrrMapEntry *entry)
         return ORR_MAP_ENTRY_OUTDATED;
     }
     if (!has_majorities_without(map, &member->id)) {
+        /* An abandoned FORGET may have marked the only member that can take the vote. */
+        orr_cluster_map_member(map, &entry->proposer)->retiring = false;
         member->retiring = true;
         return ORR_MAP_ENTRY_VOTER_NEEDED;
     }

@@ -321,6 +321,25 @@ test_forget_leaves_a_majority(void)
     T_TRUE(orr_cluster_map_member(map, &forget.subject)->retiring);
 }
 
+/* An operator gives up the FORGET of one of two members, and forgets the other one instead. The
+ * first may then vote again. */
+static void
+test_the_member_that_forgets_may_vote(void)
+{
+    g_autoptr(OrrClusterMap) map = three_members();
+
+    for (uint8_t voter = 1; voter <= 2; voter++) {
+        OrrMapEntry forget = entry_of(map, (uint8_t)(3 - voter), ORR_MAP_ENTRY_FORGET);
+
+        map->voters.count = 1;
+        map->voters.member[0] = (OrrRaftMember){.id = id_of(voter), .disk = voter};
+        forget.subject = id_of(voter);
+        T_EQ(apply(map, forget), ORR_MAP_ENTRY_VOTER_NEEDED);
+        T_TRUE(orr_cluster_map_member(map, &forget.subject)->retiring);
+        T_FALSE(orr_cluster_map_member(map, &forget.proposer)->retiring);
+    }
+}
+
 /* A snapshot gives the same map. Damaged bytes are refused or read, and never crash. */
 static void
 test_bytes_are_read_or_refused(void)
@@ -507,6 +526,7 @@ static const Test tests[] = {
     TEST(test_slots_are_taken_behind_a_fence),
     TEST(test_commit_needs_an_open_move),
     TEST(test_forget_leaves_a_majority),
+    TEST(test_the_member_that_forgets_may_vote),
     TEST(test_bytes_are_read_or_refused),
 };
 
