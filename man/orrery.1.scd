@@ -209,7 +209,8 @@ _.yaml_ appended, comes first.
 	hunt: draw runs in which a node restarts behind a cut before it has stored a change.
 
 *--reassign*
-	hunt: draw runs in which other shards take a slot from an absent one.
+	hunt: draw runs in which other shards take a slot from an absent one, or in
+	which a link holds up an entry of the Raft log.
 
 *--routine*
 	hunt: draw routine runs, in which nothing fails and no write may be lost.

@@ -146,8 +146,7 @@ draw_late_verdict(Timeline *self)
     unsigned cut_ms = 3 * FIRST_MS;
     unsigned change_ms = cut_ms + sim_draw_between_ms(draw, 75, 400);
     unsigned jam_ms = change_ms - 1 + sim_templates_number(templates, "{0|0|0|0|0|0|2|8}");
-    /* A proposer waits for a node timeout or 4 s, and for one more lease if slots change hands.
-     */
+    /* A proposer waits for a node timeout or 4 s, and for new owners one lease longer. */
     unsigned healed_ms =
         change_ms + MAX(draw->timeout_ms, 4000u) + sim_draw_between_ms(draw, 50, 300);
     unsigned end_ms = healed_ms + sim_draw_between_ms(draw, 0, 250) - draw->timeout_ms / 2;
