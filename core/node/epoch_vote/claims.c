@@ -147,7 +147,7 @@ counterclaims(const OrrNode *node, const OrrSlotsRecord *rival)
         }
         for (uint16_t slot = held.range.first; slot <= held.range.last; slot++) {
             if (keeps_slot(node, rival, slot)) {
-                OrrSlotsRecord claim = {*own, rival->version, {slot, slot}};
+                OrrSlotsRecord claim = {*own, rival->version + 1, {slot, slot}};
 
                 claims = claims != NULL ? claims : g_array_new(false, false, sizeof claim);
                 g_array_append_val(claims, claim);
