@@ -96,11 +96,13 @@ follow(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
 
 /* A move would have taken the keys along. So the rival has not known of this owner, like a node
  * that got the slot after CLUSTER RESET. If both have keys, they must not contest it for ever.
+ * A node that has just started may have an old disk, and a lease from the voters of that time.
  */
 static bool
 defends_keys(const OrrNode *node, uint16_t slot)
 {
     return orr_keyspace_count_slot(node->keyspace, slot) > 0 && !orr_node_may_lose_data(node) &&
+           node->now.mono_ns - node->context.boot_ns >= node->config.settings.node_timeout_ns &&
            !orr_slot_set_has(&node->slots.added, slot) &&
            !orr_node_is_in_transit(node, slot, NULL) &&
            !orr_slot_set_has(&node->slots.contested, slot);
