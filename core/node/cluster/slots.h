@@ -22,6 +22,7 @@ typedef struct OrrSlotsState {
     uint64_t heritage_version;
     OrrSlotSet added; /* These slots are not served yet, because a rival may have added them. */
     OrrSlotSet contested; /* This primary has lately kept these slots against a rival claim. */
+    uint32_t contest_round;
     OrrTime contested_until;
 } OrrSlotsState;
 

@@ -94,18 +94,48 @@ follow(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     }
 }
 
+/* If both shards have keys of a slot, each gives up after some rounds, and the one with far
+ * more data lasts longer. A round costs a claim for each slot, so many slots allow fewer. */
+static bool
+may_contest(const OrrNode *node, uint16_t slot)
+{
+    const OrrSlotsState *slots = &node->slots;
+
+    return !orr_slot_set_has(&slots->contested, slot) ||
+           slots->contest_round <
+               g_bit_storage(orr_keyspace_count(node->keyspace) / slots->contested.count);
+}
+
 /* A move would have taken the keys along. So the rival has not known of this owner, like a node
- * that got the slot after CLUSTER RESET. If both have keys, they must not contest it for ever.
- * A node that has just started may have an old disk, and a lease from the voters of that time.
- */
+ * that got the slot after CLUSTER RESET. A node that has just started may have an old disk, and
+ * a lease from the voters of that time. */
 static bool
 defends_keys(const OrrNode *node, uint16_t slot)
 {
+    OrrTime uptime_ns = node->now.mono_ns - node->context.boot_ns;
+
     return orr_keyspace_count_slot(node->keyspace, slot) > 0 && !orr_node_may_lose_data(node) &&
-           node->now.mono_ns - node->context.boot_ns >= node->config.settings.node_timeout_ns &&
+           uptime_ns >= node->config.settings.node_timeout_ns &&
            !orr_slot_set_has(&node->slots.added, slot) &&
-           !orr_node_is_in_transit(node, slot, NULL) &&
-           !orr_slot_set_has(&node->slots.contested, slot);
+           !orr_node_is_in_transit(node, slot, NULL) && may_contest(node, slot);
+}
+
+/* A round ends when this primary has to keep one of its slots again. */
+static void
+note_contest(OrrNode *node, const OrrSlotsRecord *claims, size_t count)
+{
+    OrrSlotsState *slots = &node->slots;
+
+    for (size_t i = 0; i < count; i++) {
+        if (orr_slot_set_overlaps(&slots->contested, claims[i].range)) {
+            slots->contested = (OrrSlotSet){0};
+            slots->contest_round++;
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        orr_slot_set_add_range(&slots->contested, claims[i].range);
+    }
+    slots->contested_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
 }
 
 /* A rival claim to a slot with which this primary was elected comes from a previous primary
@@ -171,16 +201,14 @@ hear_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     }
     if (node->slots.contested.count > 0 && node->now.mono_ns >= node->slots.contested_until) {
         node->slots.contested = (OrrSlotSet){0};
+        node->slots.contest_round = 0;
     }
     kept = counterclaims(node, claim);
     if (kept != NULL) {
         OrrMapChange change =
             orr_map_slots((const void *)kept->data, kept->len, ORR_MAP_NEW_EPOCH);
 
-        for (size_t i = 0; i < change.claim_count; i++) {
-            orr_slot_set_add_range(&node->slots.contested, change.claims[i].range);
-        }
-        node->slots.contested_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
+        note_contest(node, change.claims, change.claim_count);
         (void)orr_claims_decide(node, &change, out);
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, "keeps slots that it has not given away",
                        out);
