@@ -452,6 +452,17 @@ may_have_other_history(const OrrNode *node)
            !has_agreed(node->lww.inside) && !node->lww.inside->has_proposed;
 }
 
+/* A member that has followed its shard before misses a change only while it is forgotten.
+ * Slots may have left the shard meanwhile. */
+static bool
+has_missed_change(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    return (node->context.data_epoch > 0 || self->era.number > 0) && !has_agreed(self) &&
+           !self->has_proposed;
+}
+
 static void
 follow_era(OrrNode *node, OrrEffects *out)
 {
@@ -476,6 +487,7 @@ follow_era(OrrNode *node, OrrEffects *out)
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
                         (context->data_epoch == era.epoch && context->offset < era.offset) ||
                         (era.epoch != 0 && may_have_other_history(node));
+        self->doubts_era |= self->filling && has_missed_change(node);
         orr_node_clear_loss(node, out); /* a mate has the data */
         orr_era_list_stray_writes(node, &era, out);
     }

@@ -27,21 +27,23 @@ ask_for_sources(OrrNode *node)
 }
 
 static bool
-knows_same_members(const OrrMembers *members, const OrrMember *voter, const void *context)
+has_same_map(const OrrMembers *members, const OrrMember *member, const void *context)
 {
     const OrrLwwInside *self = context;
 
-    return voter == members->self || voter->probe.same_members_at >= self->challenged_at;
+    return member == members->self ||
+           (member != NULL && member->probe.same_members_at >= self->challenged_at);
 }
 
 /* Only a primary begins an era, so two members that were forgotten cannot vouch for each other.
- * This member's list of mates, and their roles, may be as old as its FORGET. A status without
- * the challenge may have waited in the network since then. */
+ * This member's list of mates, their roles and its slots may be as old as its FORGET. A status
+ * without the challenge may have waited in the network since then. */
 static bool
 knows_era(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
-    const OrrId *primary = &orr_node_self(node)->shard->primary;
+    const OrrMembers *members = node->context.members;
+    const OrrId *primary = &members->self->shard->primary;
     bool has_heard_all = true;
     bool has_heard_primary = orr_node_leads(node);
 
@@ -51,9 +53,10 @@ knows_era(const OrrNode *node)
 
         has_heard_all &= has_answered;
         has_heard_primary |= has_answered && orr_id_equal(&mate->id, primary) &&
-                             (mate->flags & ORR_ERA_PRIMARY) != 0;
+                             (mate->flags & ORR_ERA_PRIMARY) != 0 &&
+                             has_same_map(members, orr_members_find(members, primary), self);
     }
-    has_heard_all &= orr_members_agree(node->context.members, knows_same_members, self);
+    has_heard_all &= orr_members_agree(members, has_same_map, self);
     return (has_heard_all || has_heard_primary) && self->heard.number <= self->era.number;
 }
 
