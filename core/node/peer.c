@@ -429,9 +429,9 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     if (node->role.forgotten && message->type == ORR_MESSAGE_PONG && is_ban_over(node, peer)) {
         orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
     }
-    orr_node_note_answer(node, from);
     hear_epoch(node, peer, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
+    orr_node_note_answer(node, from, message);
     orr_node_compare_settings(node, peer, message, out);
     if (peer->capabilities_of == message->incarnation && lacks_raft(node, peer->capabilities)) {
         demand_raft(node, from, message, out); /* A member without the log has let it in. */
@@ -634,6 +634,7 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         return ORR_MALFORMED;
     }
     if (orr_id_equal(&message.sender, &node->sender.self)) {
+        orr_node_note_echo(node, &message);
         return ORR_OK; /* our own echo, or a node that took our identity: facts will tell */
     }
     if (refuses_other_hash_slots(node, from, &message, out) ||

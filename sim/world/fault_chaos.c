@@ -3,6 +3,8 @@
 #include "listener.h"
 #include "processes.h"
 
+#include "node/cluster/meet.h"
+
 static void
 plan(SimWorld *world, OrrTime at, SimFaultEvent what)
 {
@@ -148,6 +150,37 @@ disarm(SimWorld *world)
     }
 }
 
+/* A node with an empty disk may wait for a seed that has moved or left. Its log says so, and
+ * the operator corrects its seeds. */
+static void
+correct_seeds(SimHost *host)
+{
+    const SimWorld *world = host->world;
+    OrrEvent event = {.type = ORR_EVENT_SEEDS, .seeds.addresses = host->seeds};
+    bool has_changed = false;
+
+    for (size_t k = 0; k < host->config.seed_count; k++) {
+        OrrAddress seed = host->seeds[k];
+        bool has_left = false;
+
+        for (uint32_t i = 0; i < world->host_count; i++) {
+            OrrAddress first = sim_address_of_number(i + 1);
+
+            if (orr_address_compare(&host->seeds[k], &first) == 0) {
+                seed = world->hosts[i].address;
+                has_left = world->hosts[i].left;
+            }
+        }
+        has_changed |= has_left || orr_address_compare(&host->seeds[k], &seed) != 0;
+        host->seeds[event.seeds.count] = seed;
+        event.seeds.count += !has_left;
+    }
+    host->config.seed_count = event.seeds.count;
+    if (has_changed) {
+        sim_host_deliver(host, &event);
+    }
+}
+
 void
 sim_chaos_settle(SimWorld *world)
 {
@@ -174,6 +207,9 @@ sim_chaos_settle(SimWorld *world)
         sim_host_resume(host);
         if (!sim_host_lives(host) && host->boots > 0 && !host->left && !settle->leave_down) {
             sim_fault_restart(world, host, host->boots);
+        }
+        if (host->node != NULL && orr_node_awaits_seeds(host->node)) {
+            correct_seeds(host);
         }
     }
     for (unsigned i = 0; i < settle->leave_count; i++) {

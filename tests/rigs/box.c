@@ -188,7 +188,9 @@ static int
 find_address(const Box *box, const OrrAddress *address)
 {
     for (size_t i = 0; i < box->count; i++) {
-        if (orr_address_compare(&box->nodes[i].address, address) == 0) {
+        if (orr_address_compare(&box->nodes[i].address, address) == 0 ||
+            (!orr_address_is_none(address) &&
+             orr_address_compare(&box->nodes[i].alias, address) == 0)) {
             return (int)i;
         }
     }

@@ -21,9 +21,10 @@ typedef struct BoxNode {
     OrrNodeConfig config;
     OrrNode *node;
     OrrAddress address;
-    bool refuses; /* its process is dead, its host alive */
-    bool silent;  /* nothing goes in or out */
-    bool deaf;    /* nothing goes in */
+    OrrAddress alias; /* Frames to this address reach the node, too. */
+    bool refuses;     /* its process is dead, its host alive */
+    bool silent;      /* nothing goes in or out */
+    bool deaf;        /* nothing goes in */
     bool disk_fails;
     bool disk_stalls;   /* writes are kept, and answered by nobody */
     unsigned disk_ends; /* the n-th write from now is torn, and later ones are lost; 0: never */

@@ -40,8 +40,10 @@ orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMemb
                          agreed ? &shard->primary : NULL)) {
         return ORR_VOTE_DENIED_LEASE;
     }
-    return !agreed && has_just_booted(context, now_ns) ? ORR_VOTE_DENIED_JUST_BOOTED
-                                                       : ORR_VOTE_GRANTED;
+    /* A node that may have lost its disk does not know in which epochs it has voted. */
+    return context->knows_minority || (!agreed && has_just_booted(context, now_ns))
+               ? ORR_VOTE_DENIED_JUST_BOOTED
+               : ORR_VOTE_GRANTED;
 }
 
 /* Only the primary's own word counts, and only until this voter grants it the next lease. The

@@ -8,6 +8,7 @@ orr_node_meets_reset(OrrNode *node, OrrEffects *out)
     node->meets.count = 0;
     node->meets.alone_at = 0;
     node->meets.settled = false;
+    node->meets.knows_cluster = true; /* After CLUSTER RESET a node looks for no seeds. */
 }
 
 void
@@ -23,6 +24,8 @@ orr_node_add_meet(OrrNode *node, const OrrAddress *address, bool explicit_wish)
     if (explicit_wish) {
         meet.until =
             node->now.mono_ns + MAX(node->config.settings.node_timeout_ns, ORR_NS_PER_S);
+    } else {
+        node->meets.seeds_heard = 0; /* The list of seeds is new. */
     }
     for (size_t i = 0; i < node->meets.count; i++) {
         if (orr_address_compare(&node->meets.list[i].address, address) == 0) {
@@ -66,11 +69,120 @@ orr_node_has_other_seeds(const OrrNode *node)
     return false;
 }
 
+/* A cluster with Raft waits for its seeds when it founds its log. */
+bool
+orr_node_awaits_seeds(const OrrNode *node)
+{
+    return !node->meets.knows_cluster && node->saved.voters == 0 && node->consensus == NULL &&
+           node->role.served_epoch == 0 &&
+           (node->config.slot_range_count > 0 || node->config.role == ORR_ROLE_REPLICA) &&
+           orr_node_has_other_seeds(node);
+}
+
+static bool
+is_ipv4(const OrrAddress *address)
+{
+    OrrAddress any = orr_address_v4(0, 0, 0, 0, 0, 0);
+
+    return memcmp(address->ip, any.ip, sizeof any.ip - 4) == 0;
+}
+
+/* In the first epoch all slots are where the files say, so a failed member hides nothing. */
+static bool
+is_known_as_gone(const OrrNode *node, const OrrAddress *seed)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if ((member->state == ORR_MEMBER_FORGOTTEN ||
+             (member->state == ORR_MEMBER_FAILED && node->context.current_epoch <= 1)) &&
+            orr_address_compare(&member->address, seed) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A host name may have addresses of both IP versions, of which a cluster uses one. */
+static const OrrAddress *
+find_silent_seed(const OrrNode *node)
+{
+    for (size_t i = 0; i < MIN(node->config.seed_count, ORR_MEETS_MAX); i++) {
+        const OrrAddress *seed = &node->config.seeds[i];
+
+        if ((node->meets.seeds_heard >> i & 1u) == 0 &&
+            orr_address_compare(seed, &node->config.address) != 0 &&
+            is_ipv4(seed) == is_ipv4(&node->config.address) && !is_known_as_gone(node, seed)) {
+            return seed;
+        }
+    }
+    return NULL;
+}
+
+static void
+mark_seed(OrrNode *node, const OrrAddress *address)
+{
+    for (size_t i = 0; i < MIN(node->config.seed_count, ORR_MEETS_MAX); i++) {
+        if (orr_address_compare(&node->config.seeds[i], address) == 0) {
+            node->meets.seeds_heard |= UINT64_C(1) << i;
+        }
+    }
+}
+
+/* A host with several addresses may answer from another one than the seed names. */
+static void
+mark_asked_seed(OrrNode *node, const OrrPulse *pulse)
+{
+    for (size_t i = 0; i < node->meets.count; i++) {
+        if (node->meets.list[i].probe != 0 && node->meets.list[i].probe == pulse->probe) {
+            mark_seed(node, &node->meets.list[i].address);
+        }
+    }
+}
+
 void
-orr_node_note_answer(OrrNode *node, const OrrAddress *from)
+orr_node_note_echo(OrrNode *node, const OrrMessage *message)
+{
+    if (message->type == ORR_MESSAGE_MEET) {
+        mark_asked_seed(node, &message->pulse);
+    }
+}
+
+/* A peer with data or a later epoch has a past, and is heard only when this node has all its
+ * tables. Nodes that wait take no writes. So a peer with data is of the cluster that has
+ * served, and knows which seeds have left it. An offset of 1 is that of an lww shard without
+ * data. */
+static void
+hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
+{
+    const OrrPulse *pulse = &message->pulse;
+    bool has_data = pulse->offset > 1 || (pulse->more_flags & ORR_PULSE_HAS_KEYS) != 0;
+
+    if ((has_data || pulse->current_epoch > 1) &&
+        (pulse->members_digest != orr_members_digest(node->context.members) ||
+         pulse->slots_digest != orr_slotmap_digest(node->context.slotmap))) {
+        return;
+    }
+    mark_seed(node, from);
+    if (message->type == ORR_MESSAGE_PONG) {
+        mark_asked_seed(node, pulse);
+    }
+    if (has_data || find_silent_seed(node) == NULL) {
+        node->meets.knows_cluster = true;
+        node->context.members->change++;
+    }
+}
+
+void
+orr_node_note_answer(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
 {
     for (size_t i = 0; i < node->config.seed_count && !node->meets.seed_has_answered; i++) {
         node->meets.seed_has_answered = orr_address_compare(&node->config.seeds[i], from) == 0;
+    }
+    if (orr_node_awaits_seeds(node)) {
+        hear_of_cluster(node, from, message);
     }
 }
 
@@ -146,6 +258,25 @@ tell_of_silent_seeds(OrrNode *node, OrrEffects *out)
 }
 
 static void
+tell_of_awaited_seed(OrrNode *node, OrrEffects *out)
+{
+    const OrrAddress *seed = orr_node_awaits_seeds(node) ? find_silent_seed(node) : NULL;
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+    char text[2 * ORR_TRACE_TEXT_MAX];
+
+    if (seed == NULL || orr_node_is_alone(node) ||
+        node->now.mono_ns - node->meets.alone_at < node->config.settings.node_timeout_ns ||
+        orr_address_compare(seed, &node->meets.awaited_told) == 0) {
+        return;
+    }
+    node->meets.awaited_told = *seed;
+    orr_address_format_ip(seed, ip);
+    g_snprintf(text, sizeof text, "waits for the seed %s port %u: start it, or correct `seeds`",
+               ip, seed->port);
+    orr_node_warn(node, text, out);
+}
+
+static void
 meet_again(OrrNode *node, OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
@@ -168,7 +299,10 @@ meet_again(OrrNode *node, OrrEffects *out)
             continue;
         }
         if (meet.again_at <= now_ns && !is_met) {
-            orr_detector_meet(node->detector, now_ns, &meet.address, out);
+            OrrTime sent_ns = now_ns - 1 - (OrrTime)i; /* No other probe has this number. */
+
+            orr_detector_meet(node->detector, sent_ns, &meet.address, out);
+            meet.probe = (uint64_t)sent_ns;
             meet.again_at = orr_node_next_round(node);
         }
         all_met &= is_met;
@@ -187,4 +321,5 @@ orr_node_meets_time(OrrNode *node, OrrEffects *out)
 {
     meet_again(node, out);
     tell_of_silent_seeds(node, out);
+    tell_of_awaited_seed(node, out);
 }

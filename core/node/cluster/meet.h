@@ -12,6 +12,7 @@ typedef struct OrrMeet {
     OrrTime since;
     OrrTime again_at;
     OrrTime until;
+    uint64_t probe;     /* The last MEET had this number, and its answer repeats it. */
     bool explicit_wish; /* an administrator's, not a seed's */
 } OrrMeet;
 
@@ -21,10 +22,13 @@ typedef struct OrrMeets {
     OrrTime alone_at;    /* when it last was alone */
     bool settled;        /* it came to a cluster that was there before */
     bool seed_has_answered;
+    uint64_t seeds_heard; /* A bit is set for each seed that has told what it knows. */
+    bool knows_cluster;   /* The wait of orr_node_awaits_seeds() is over. */
     /* The node has `slots`, and with this disk it has never heard all its seeds. So it may be
      * wiped, and lack members. Stored. */
     bool lacks_seed;
-    bool silence_told; /* that no seed answers */
+    bool silence_told;       /* that no seed answers */
+    OrrAddress awaited_told; /* The log has named this seed as the one that is awaited. */
     OrrMeet list[ORR_MEETS_MAX];
 } OrrMeets;
 
@@ -39,7 +43,13 @@ void orr_node_note_founding(OrrNode *node);
 /* The explicit wish to meet this address that is still open, or NULL. */
 OrrMeet *orr_node_find_meet(OrrNode *node, const OrrAddress *address);
 bool orr_node_is_alone(const OrrNode *node);
-void orr_node_note_answer(OrrNode *node, const OrrAddress *from);
+/* Call it when the node has taken the facts of this probe or answer. */
+void orr_node_note_answer(OrrNode *node, const OrrAddress *from, const OrrMessage *message);
+/* The node has received its own MEET, so that seed is another address of the node itself. */
+void orr_node_note_echo(OrrNode *node, const OrrMessage *message);
+/* True while a node with an empty directory must not serve or stand. It may have lost its disk,
+ * and a silent seed may belong to a cluster that serves without it. */
+bool orr_node_awaits_seeds(const OrrNode *node);
 /* True if no seed has answered, and each known peer is in another shard without slots. Such
  * peers may be new nodes that know nothing of this node's cluster. */
 bool orr_node_knows_only_spares(const OrrNode *node);

@@ -188,9 +188,10 @@ lacks_slots_of_member(const OrrNode *node)
 bool
 orr_node_knows_minority(const OrrNode *node)
 {
-    return (may_be_replaced(node) || is_new_replica(node)) &&
-           orr_slotmap_uncovered(node->context.slotmap) >= ORR_SLOT_COUNT / 2 &&
-           (node->meets.all_met_at == ORR_NOT_MET || lacks_slots_of_member(node));
+    return orr_node_awaits_seeds(node) ||
+           ((may_be_replaced(node) || is_new_replica(node)) &&
+            orr_slotmap_uncovered(node->context.slotmap) >= ORR_SLOT_COUNT / 2 &&
+            (node->meets.all_met_at == ORR_NOT_MET || lacks_slots_of_member(node)));
 }
 
 /* A cluster of which this node owns but a part: the others will come. Until then it cannot know
@@ -235,7 +236,7 @@ has_compared(OrrNode *node, OrrTime now_ns)
         return false; /* it will say so itself, and be handed the shard */
     }
     if (node->role.ready) {
-        return true;
+        return !orr_node_awaits_seeds(node); /* A hand-over makes a node ready, too. */
     }
     if (orr_imitates(&node->config.settings) && node->context.rebooted) {
         node->role.ready = now_ns - node->context.boot_ns >= ORR_LIKE_WRITABLE_DELAY;
@@ -452,6 +453,10 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         *awaited = has_primary_lost_data(node) ? orr_node_defers_to(node) : NULL;
         return *awaited != NULL ? "another replica may have newer data"
                                 : orr_election_wait_reason(node->election);
+    }
+    if (orr_node_awaits_seeds(node) && node->role.fence == ORR_FENCE_BOOTING &&
+        fuller_mate(node) == NULL) {
+        return "its directory is new, and a seed has not answered";
     }
     if (orr_node_is_changing_voters(node) && orr_node_unaware_successor(node) != NULL) {
         *awaited = orr_node_unaware_successor(node);

@@ -111,12 +111,13 @@ orr_cluster_replicate(OrrCommandContext *context)
     }
 }
 
-/* Such a node would take itself for the only voter. */
+/* Such a node would take itself, or the few that it knows, for all voters. */
 static bool
 has_yet_to_join(const OrrNode *node)
 {
-    return node->config.seed_count > 0 && orr_node_self(node)->shard->slot_count == 0 &&
-           orr_node_knows_only_spares(node);
+    return orr_node_awaits_seeds(node) ||
+           (node->config.seed_count > 0 && orr_node_self(node)->shard->slot_count == 0 &&
+            orr_node_knows_only_spares(node));
 }
 
 /* An empty primary would make that replica drop the shard's last copy. */

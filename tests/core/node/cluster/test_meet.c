@@ -288,7 +288,46 @@ test_a_pair_with_seeds_takes_no_slot_of_a_cluster(void)
     box_free(box);
 }
 
+/* The seeds name two nodes by other addresses than these announce, and also have an IPv6
+ * address that nobody uses. The new cluster waits only for the third node. */
+static void
+test_a_new_cluster_waits_for_every_seed(void)
+{
+    OrrSettings settings = orr_settings_default();
+    OrrAddress seeds[4] = {[3] = {.ip[15] = 1, .port = 7000, .bus_port = 17000}};
+    Box *box;
+
+    settings.node_timeout_ns = ORR_NS_PER_S;
+    box = box_new(3, 0, &settings);
+    seeds[0] = box->nodes[0].alias = orr_address_v4(10, 0, 1, 1, 7000, 17000);
+    seeds[1] = box->nodes[1].alias = orr_address_v4(10, 0, 1, 2, 7000, 17000);
+    seeds[2] = box->nodes[2].address;
+    for (size_t i = 0; i < box->count; i++) {
+        g_free((void *)(uintptr_t)box->nodes[i].config.seeds);
+        box->nodes[i].config.seeds = g_memdup2(seeds, sizeof seeds);
+        box->nodes[i].config.seed_count = G_N_ELEMENTS(seeds);
+    }
+    box_boot(box, 0);
+    box_boot(box, 1);
+    box_run(box, 3 * ORR_NS_PER_S);
+    T_EQ(box_owner(box, 0), -1);
+    T_EQ(box_trace_count(box, "waits for the seed 10.0.0.3 port 7000"), 2);
+
+    box_kill(box, 0);
+    box_boot(box, 0);
+    box_run(box, 3 * ORR_NS_PER_S);
+    T_EQ(box_owner(box, 0), -1);
+
+    box_boot(box, 2);
+    box_run(box, ORR_NS_PER_S);
+    T_EQ(box_owner(box, 0), 0);
+    T_EQ(box_owner(box, 8000), 1);
+    T_EQ(box_owner(box, 16000), 2);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_new_cluster_waits_for_every_seed),
     TEST(test_a_chain_of_meets_makes_one_cluster),
     TEST(test_all_that_restart_at_once_find_each_other),
     TEST(test_two_meet_halfway),
