@@ -375,12 +375,13 @@ note_speaker(const OrrNode *node, OrrMember *peer, const OrrMessage *message,
  * It skips more than failovers use up, so that none of them gets a second winner. */
 #define EPOCHS_SKIPPED 100u
 
-/* A node with an empty disk may be a wiped voter. It abstains in the epoch that a peer has
+/* A node that starts may be a wiped or restored voter. It abstains in the epoch that a peer has
  * reached at their first contact, because it may have voted in that one. */
 static bool
 may_have_voted(const OrrNode *node, const OrrMember *peer, const OrrPulse *pulse)
 {
-    return !node->context.rebooted && peer->capabilities_of == 0 && pulse->log.id == 0 &&
+    return !ORR_PLANTED(&node->config.settings, VOTE_NOT_PERSISTED) &&
+           peer->capabilities_of == 0 && pulse->log.id == 0 &&
            pulse->current_epoch > MAX(node->election->vote_epoch, 1) &&
            node->now.mono_ns - node->context.boot_ns < node->context.lease_length.longest_ns;
 }

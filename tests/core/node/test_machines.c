@@ -128,6 +128,25 @@ test_a_vote_outlives_a_restart(void)
     box_free(box);
 }
 
+/* A voter that is restored from a backup abstains in the epoch that its peers have reached. */
+static void
+test_a_restored_voter_votes_once(void)
+{
+    Box *box = formed(3, 2, 0);
+    GByteArray *state = box_find_file(&box->nodes[1], ORR_FILE_STATE, 1, false)->bytes;
+    guint backup_size = state->len;
+
+    ask_vote(box, 3, 1, 9, ORR_VOTE_CONSENT);
+    box_run(box, N / 2);
+    box_kill(box, 1);
+    g_byte_array_set_size(state, backup_size);
+    box_boot(box, 1);
+    box_run(box, N / 10);
+    ask_vote(box, 6, 1, 9, ORR_VOTE_CONSENT);
+    T_TRUE(box_traced(box, "2 vote-denied 7 epoch 9: denied: voted already"));
+    box_free(box);
+}
+
 /* Written before promised: with the request a STORE goes out, and no vote. */
 static bool
 votes_at_once(uint64_t planted)
@@ -651,6 +670,7 @@ test_planted_bugs_are_caught(void)
 static const Test TESTS[] = {
     TEST(test_one_vote_an_epoch),
     TEST(test_a_vote_outlives_a_restart),
+    TEST(test_a_restored_voter_votes_once),
     TEST(test_a_vote_is_told_when_it_is_stored),
     TEST(test_a_vote_that_is_not_stored_is_not_told),
     TEST(test_refusals),
