@@ -188,7 +188,9 @@ orr_node_begin_life(OrrNode *node, OrrEffects *out)
                          &orr_node_self(node)->shard->id);
     orr_persist_shard(node->persist, orr_node_self(node)->shard);
     orr_persist_slots(node->persist, node->context.slotmap, &orr_node_self(node)->shard->id);
-    (void)orr_persist_commit(node->persist, node->now, on_life_stored, node, 0, out);
+    if (!orr_node_asks_former_address(node, out)) {
+        (void)orr_persist_commit(node->persist, node->now, on_life_stored, node, 0, out);
+    }
 }
 
 static OrrStatus

@@ -628,17 +628,17 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     OrrMessage message;
     OrrMember *peer;
 
-    if (node->life != ORR_LIFE_UP) {
+    if (node->life != ORR_LIFE_UP && node->role.former_asked_at == 0) {
         return ORR_OK; /* not born yet: as if it had not arrived */
     }
     if (!orr_node_open_frame(node, event, &message, out)) {
         return ORR_MALFORMED;
     }
     if (orr_id_equal(&message.sender, &node->sender.self)) {
-        orr_node_note_echo(node, &message);
-        return ORR_OK; /* our own echo, or a node that took our identity: facts will tell */
+        orr_node_on_own_id(node, from, &message, out);
+        return ORR_OK;
     }
-    if (refuses_other_hash_slots(node, from, &message, out) ||
+    if (node->life != ORR_LIFE_UP || refuses_other_hash_slots(node, from, &message, out) ||
         (!orr_id_equal(&message.cluster, &node->sender.cluster) &&
          !admit_foreign(node, from, &message, out))) {
         return ORR_OK;

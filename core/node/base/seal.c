@@ -46,6 +46,14 @@ asks_who_it_was(const OrrNode *node, const OrrMessage *message)
            orr_id_equal(&message->cluster, &node->sender.cluster);
 }
 
+/* Each copy of this node's directory asks with the same incarnation and sequence number. */
+static bool
+asks_for_original(const OrrNode *node, const OrrMessage *message)
+{
+    return message->type == ORR_MESSAGE_ECHO &&
+           orr_id_equal(&message->sender, &node->sender.self);
+}
+
 bool
 orr_node_open_frame(OrrNode *node, const OrrEvent *event, OrrMessage *message, OrrEffects *out)
 {
@@ -71,7 +79,7 @@ orr_node_open_frame(OrrNode *node, const OrrEvent *event, OrrMessage *message, O
         !orr_replay_admit(node->frames.replay, &message->sender, event->received.lane,
                           message->incarnation, message->sequence)) {
         node->frames.replayed++;
-        return asks_who_it_was(node, message);
+        return asks_who_it_was(node, message) || asks_for_original(node, message);
     }
     node->frames.received++;
     return true;

@@ -91,6 +91,59 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
     }
 }
 
+static void
+name_duplicate(OrrNode *node, const OrrAddress *address, const char *advice, OrrEffects *out)
+{
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+    char text[2 * ORR_TRACE_TEXT_MAX];
+
+    orr_address_format_ip(address, ip);
+    g_snprintf(text, sizeof text, "has the same id as the node at %s port %u: %s", ip,
+               address->port, advice);
+    orr_node_warn(node, text, out);
+}
+
+/* Another member may have that address by now. The question has the lowest incarnation, so that
+ * such a member learns nothing from it. */
+bool
+orr_node_asks_former_address(OrrNode *node, OrrEffects *out)
+{
+    OrrMessage question = {.type = ORR_MESSAGE_ECHO, .echo = (uint64_t)node->now.mono_ns + 1};
+    OrrSender sender = node->sender;
+
+    node->role.former_asked_at = 0;
+    if (orr_address_is_none(&node->role.former_address)) {
+        return false;
+    }
+    sender.incarnation = 1;
+    orr_sender_send(&sender, out, &node->role.former_address, &question);
+    node->role.former_address = (OrrAddress){0};
+    node->role.former_asked_at = (OrrTime)question.echo;
+    node->housekeeping_at = node->now.mono_ns + orr_heartbeat_ns(&node->context) / 2;
+    return true;
+}
+
+/* A copy stays silent for good: its data are old also when the original has stopped. */
+void
+orr_node_on_own_id(OrrNode *node, const OrrAddress *from, const OrrMessage *message,
+                   OrrEffects *out)
+{
+    if (node->life == ORR_LIFE_UP && message->type == ORR_MESSAGE_ECHO &&
+        orr_address_compare(from, &orr_node_self(node)->address) != 0) {
+        OrrMessage answer = {.type = ORR_MESSAGE_ECHO_BACK, .echo = message->echo};
+
+        orr_sender_send(&node->sender, out, from, &answer);
+        name_duplicate(node, from, "stop that copy", out);
+    } else if (message->type == ORR_MESSAGE_ECHO_BACK && node->role.former_asked_at != 0 &&
+               message->echo == (uint64_t)node->role.former_asked_at) {
+        node->role.former_asked_at = 0;
+        node->housekeeping_at = ORR_NEVER;
+        name_duplicate(node, from, "is a copy, and does not start", out);
+    } else if (node->life == ORR_LIFE_UP) {
+        orr_node_note_echo(node, message);
+    }
+}
+
 /* One such record may be of an earlier process. Two in quick succession are of a running one.
  */
 static void
@@ -98,8 +151,6 @@ warn_of_duplicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
     OrrTime timeout_ns = node->config.settings.node_timeout_ns;
-    char ip[ORR_ADDRESS_TEXT_SIZE];
-    char text[2 * ORR_TRACE_TEXT_MAX];
 
     if (record->incarnation < orr_node_self(node)->incarnation ||
         orr_address_compare(&record->address, &orr_node_self(node)->address) == 0) {
@@ -109,12 +160,7 @@ warn_of_duplicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
         (node->role.duplicate_told_at == 0 ||
          now_ns - node->role.duplicate_told_at >= timeout_ns)) {
         node->role.duplicate_told_at = now_ns;
-        orr_address_format_ip(&record->address, ip);
-        g_snprintf(
-            text, sizeof text,
-            "has the same id as the node at %s port %u: stop the one with the copied directory",
-            ip, record->address.port);
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+        name_duplicate(node, &record->address, "stop the one with the copied directory", out);
     }
     node->role.displaced_at = now_ns;
 }

@@ -61,6 +61,9 @@ typedef struct OrrRoleState {
     OrrTime banned_until;
     OrrTime displaced_at; /* when it last heard of itself at another address; or 0 */
     OrrTime duplicate_told_at;
+    OrrAddress
+        former_address;      /* The disk has it, and the node has yet to ask there; or none. */
+    OrrTime former_asked_at; /* The node waits for the answer to that question; or 0. */
     bool lost_epochs; /* it has learned that it had another disk, and has skipped none yet */
     uint64_t elected; /* facts.c: the incarnation that its last election began; or 0 */
     OrrTime introduced_at; /* when it last told a peer that it has refuted a tombstone */

@@ -22,6 +22,10 @@ restore_member(OrrNode *node, const OrrMemberRecord *record)
 {
     OrrMapChange change = {.type = ORR_MAP_MEMBER, .origin = ORR_MAP_STORED, .member = *record};
 
+    if (orr_id_equal(&record->id, &node->sender.self) &&
+        orr_address_compare(&record->address, &orr_node_self(node)->address) != 0) {
+        node->role.former_address = record->address;
+    }
     (void)orr_map_apply(node, &change, NULL);
 }
 

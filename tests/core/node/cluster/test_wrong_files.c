@@ -32,7 +32,42 @@ server_of_second_shard(Box *box)
     return box_owner(box, 7365) == 4 ? 4 : 1;
 }
 
-/* The copy is that of a primary or of a replica. Once it is noticed, no write may be lost. */
+/* The copy of a primary or replica is started twice, and the original serves undisturbed. */
+static void
+test_a_copy_does_not_start_beside_its_original(void)
+{
+    for (unsigned form = 0; form < 4; form++) {
+        OrrSettings settings = quick_settings();
+        size_t original = (form & 1u) != 0 ? 4 : 1;
+        Box *box;
+
+        g_strlcpy(settings.bus_key, "a key that all nodes share", sizeof settings.bus_key);
+        settings.coordination =
+            (form & 2u) != 0 ? ORR_COORDINATION_RAFT : settings.coordination;
+        box = box_new(3, 1, &settings);
+        start_five(box);
+        boot_copy(box, original);
+        for (int i = 0; i < 400; i++) {
+            if (i == 200) {
+                restart(box, 5);
+            }
+            box_run(box, N / 200);
+            T_REQUIRE(box_owner(box, 7365) == 1);
+        }
+        T_EQ(box_trace_count(box, "is a copy, and does not start"), 2);
+        T_EQ(box_view(box, 5).incarnation, 0);
+
+        box_kill(box, original);
+        restart(box, 5);
+        box_run(box, 3 * N);
+        T_REQUIRE(box_view(box, 5).incarnation > 0 && box_owner(box, 7365) >= 0);
+        T_STR_EQ(box_ask(box, (size_t)box_owner(box, 7365), "GET c"), "$4\r\nkept\r\n");
+        box_free(box);
+    }
+}
+
+/* The copy is that of a primary or of a replica, and starts while it cannot reach the original.
+ * Once it is noticed, no write may be lost. */
 static void
 test_copied_directory_loses_no_writes(void)
 {
@@ -47,7 +82,10 @@ test_copied_directory_loses_no_writes(void)
             (form & 4u) != 0 ? ORR_COORDINATION_RAFT : settings.coordination;
         box = box_new(3, 1, &settings);
         start_five(box);
+        box_cut(box, 5, original, true);
         boot_copy(box, original);
+        box_run(box, N / 5);
+        box_heal(box);
         box_run(box, 2 * N);
         for (int i = 0; i < 100; i++) {
             box_run(box, N / 10);
@@ -312,6 +350,7 @@ test_a_wiped_primary_founds_no_log_by_a_restart(void)
 static const Test TESTS[] = {
     TEST(test_a_wiped_primary_founds_no_log_by_a_restart),
     TEST(test_an_old_replica_waits_for_a_silent_one),
+    TEST(test_a_copy_does_not_start_beside_its_original),
     TEST(test_copied_directory_loses_no_writes),
     TEST(test_a_missing_newest_log_is_refused),
     TEST(test_an_emptied_member_lists_no_keys),
