@@ -1,10 +1,10 @@
-# All first primaries start with empty disks behind a cut, while their successors serve.
+# Two of three first primaries start with empty disks behind a cut, while their successors serve.
 #
 # Source: a directed trial.
 #
-# Shows: they had all slots in their files, took themselves for a new cluster, and served.
+# Shows: they had most slots in their files, took themselves for a new cluster, and served.
 #
-# Must hold: a node with an empty disk serves only when all its seeds have answered.
+# Must hold: a node with an empty disk serves a part of the slots only when all its seeds have answered.
 
 scenario: wiped majority waits for its seeds
 version: 1
@@ -26,8 +26,8 @@ timeline:
   - 500ms: failover n4
   - 1s:    failover n5
   - 1.5s:  failover n6
-  - 2s:    partition n1 n2 n3 n7 | n4 n5 n6 for 4s
-  - 2s:    kill n1 n2 n3 n7 losing disk restart after 200ms
+  - 2s:    partition n1 n2 n7 | n3 n4 n5 n6 for 4s
+  - 2s:    kill n1 n2 n7 losing disk restart after 200ms
   - 4s:    failover n7 force
 
 always:

@@ -153,7 +153,10 @@ orr_node_note_echo(OrrNode *node, const OrrMessage *message)
 /* A peer with data or a later epoch has a past, and is heard only when this node has all its
  * tables. Nodes that wait take no writes. So a peer with data is of the cluster that has
  * served, and knows which seeds have left it. An offset of 1 is that of an lww shard without
- * data. */
+ * data.
+ *
+ * A map without free slots ends the wait, too, because the files of earlier releases may name a
+ * seed that never starts. */
 static void
 hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
 {
@@ -169,7 +172,8 @@ hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message
     if (message->type == ORR_MESSAGE_PONG) {
         mark_asked_seed(node, pulse);
     }
-    if (has_data || find_silent_seed(node) == NULL) {
+    if (has_data || find_silent_seed(node) == NULL ||
+        orr_slotmap_uncovered(node->context.slotmap) == 0) {
         node->meets.knows_cluster = true;
         node->context.members->change++;
     }

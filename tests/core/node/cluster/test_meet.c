@@ -288,13 +288,13 @@ test_a_pair_with_seeds_takes_no_slot_of_a_cluster(void)
     box_free(box);
 }
 
-/* The seeds name two nodes by other addresses than these announce, and also have an IPv6
- * address that nobody uses. The new cluster waits only for the third node. */
+/* The seeds name two nodes by other addresses than these announce, and two addresses that
+ * nobody uses. The new cluster waits only for the third node, which has the remaining slots. */
 static void
-test_a_new_cluster_waits_for_every_seed(void)
+test_a_new_cluster_waits_for_seeds_while_slots_are_free(void)
 {
     OrrSettings settings = orr_settings_default();
-    OrrAddress seeds[4] = {[3] = {.ip[15] = 1, .port = 7000, .bus_port = 17000}};
+    OrrAddress seeds[5] = {[3] = {.ip[15] = 1, .port = 7000, .bus_port = 17000}};
     Box *box;
 
     settings.node_timeout_ns = ORR_NS_PER_S;
@@ -302,6 +302,7 @@ test_a_new_cluster_waits_for_every_seed(void)
     seeds[0] = box->nodes[0].alias = orr_address_v4(10, 0, 1, 1, 7000, 17000);
     seeds[1] = box->nodes[1].alias = orr_address_v4(10, 0, 1, 2, 7000, 17000);
     seeds[2] = box->nodes[2].address;
+    seeds[4] = orr_address_v4(10, 0, 1, 9, 7000, 17000);
     for (size_t i = 0; i < box->count; i++) {
         g_free((void *)(uintptr_t)box->nodes[i].config.seeds);
         box->nodes[i].config.seeds = g_memdup2(seeds, sizeof seeds);
@@ -327,7 +328,7 @@ test_a_new_cluster_waits_for_every_seed(void)
 }
 
 static const Test tests[] = {
-    TEST(test_a_new_cluster_waits_for_every_seed),
+    TEST(test_a_new_cluster_waits_for_seeds_while_slots_are_free),
     TEST(test_a_chain_of_meets_makes_one_cluster),
     TEST(test_all_that_restart_at_once_find_each_other),
     TEST(test_two_meet_halfway),
