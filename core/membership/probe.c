@@ -358,8 +358,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     if (pulse->voters_state == ORR_VOTERS_SETTLED && !members->voters_named) {
         detector->settled_at = now_ns;
     }
-    peer->probe.same_members_at =
-        same_members && same_slots ? now_ns : peer->probe.same_members_at;
+    peer->probe.same_map_at = same_members && same_slots ? now_ns : peer->probe.same_map_at;
     peer->probe.had_same_slots |= same_slots;
     peer->probe.serves_same_slots |=
         same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&

@@ -141,8 +141,8 @@ typedef struct OrrProbe {
     OrrTime moved_at;
     uint64_t other_hash_slots_in; /* the incarnation that has another `hash-slot-by`; or 0 */
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */
-    /* At this time it last reported the members that this node knew. 0: it never has. */
-    OrrTime same_members_at;
+    /* At this time it last reported the members and slots that this node knew; or 0. */
+    OrrTime same_map_at;
     /* These are the sending times of the last probes with ORR_PULSE_MERGES that went to the
      * member, that it answered, and that it answered with this node's map of slots. */
     struct {

@@ -32,7 +32,7 @@ has_same_map(const OrrMembers *members, const OrrMember *member, const void *con
     const OrrLwwInside *self = context;
 
     return member == members->self ||
-           (member != NULL && member->probe.same_members_at >= self->challenged_at);
+           (member != NULL && member->probe.same_map_at >= self->challenged_at);
 }
 
 /* Only a primary begins an era, so two members that were forgotten cannot vouch for each other.
