@@ -242,6 +242,14 @@ orr_cluster_reset(OrrCommandContext *context)
         return;
     }
     client = orr_command_client(context);
+    if (orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0 &&
+        client->park_until != 0 &&
+        node->role.promoted_at >= orr_client_parked_at(node, client)) {
+        orr_reply_error(context->reply,
+                        "ERR this node has become a primary while CLUSTER RESET "
+                        "waited; fail over first");
+        return;
+    }
     /* Just after a failover, the former primary may still have the only vote. */
     if (!orr_node_is_primary(node) &&
         (orr_quiesce_self(node) != ORR_QUIESCE_DONE || orr_node_is_needed_as_voter(node)) &&
