@@ -202,6 +202,8 @@ orr_drain_want_back(OrrNode *node, OrrSlotRange range)
     node->drain.returning = true;
 }
 
+/* A node that is no cache drops its claim for good: others may since have put keys there that
+ * must last. The first write of its life stores that. */
 void
 orr_node_restore_drained(OrrNode *node, OrrBytes facts)
 {
@@ -209,6 +211,10 @@ orr_node_restore_drained(OrrNode *node, OrrBytes facts)
 
     node->drain.count = 0;
     node->drain.returning = false;
+    if (facts.size > 0 && !orr_replication_kind(&node->config.settings)->may_lose_data) {
+        orr_persist_drained(node->persist, NULL, 0);
+        return;
+    }
     while (orr_fact_next(&facts, &fact) == ORR_OK) {
         if (fact.kind == ORR_FACT_SLOTS) {
             orr_drain_want_back(node, fact.slots.range);
