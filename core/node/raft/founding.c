@@ -76,7 +76,8 @@ digest_of_tables(const OrrNode *node)
 /* Conditions */
 
 /* A plan that waits does not count. It may wait for a node that has lost its disk, and that
- * serves only in a log. */
+ * serves only in a log. Nor does a paused plan, whose last moves are obstacles by themselves.
+ */
 static bool
 has_busy_plan(const OrrNode *node)
 {
@@ -86,7 +87,7 @@ has_busy_plan(const OrrNode *node)
         return false;
     }
     orr_node_rebalance_view(node, &view);
-    return view.waiting == ORR_REBALANCE_NO_WAIT;
+    return view.state != ORR_REBALANCE_PAUSED && view.waiting == ORR_REBALANCE_NO_WAIT;
 }
 
 /* An elector that has lost its disk confirms nothing without a log, so this wait ends. All
