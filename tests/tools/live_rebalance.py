@@ -306,12 +306,16 @@ def witness():
 
 
 def no_room():
-    """The target has room for no slot, or for some. A drain that stays incomplete is not called done."""
+    """The target has room for no slot, or for some. A drain that stays incomplete ends with an error."""
     source, target = (Node(ORRERYD, WORK, name, ["--cluster", "room", "--shard", name], node_timeout="5s") for name in "ab")
     source.start("--slots", "0-16383")
     target.start("--seeds", f"127.0.0.1:{source.port}@{source.bus}")
     wait_for(lambda: all(ask(node.port, "CLUSTER", "NODES").count(b" connected") == 2 for node in (source, target)) and
-             all(ask(source.port, "SET", key, "x" * 100000) == b"OK" for key in ("{b}1", "{c}1", "{a}1")), 20)
+             all(ask(source.port, "SET", key, "x" * 100000) == b"OK" for key in ("{b}1", "{c}1", "{d}1", "{a}1")), 20)
+    done = orrery("rebalance", "--yes", "-s", "immediate", "--drain", f"127.0.0.1:{source.port}",
+                  "--room", f"127.0.0.1:{target.port}=150KiB", f"127.0.0.1:{source.port}")
+    check(done.returncode == 1 and re.search(r"\): done, but \d+ slots stay", done.stdout),
+          "the text says that the plan is done, and what is wrong", done)
     for room, method in (("0", "cluster"), ("150KiB", "cluster"), ("150KiB", "servers")):
         said = steer(source.port, "--yes", "-s", "immediate", "--method", method, "--drain", f"127.0.0.1:{source.port}",
                      "--room", f"127.0.0.1:{target.port}={room}", code=1)

@@ -96,18 +96,23 @@ show(const SimSteer *self, OrrRebalanceView *view, const SimRebalanceOutcome *ou
     SimRebalanceFigures figures = figures_of(view);
     const char *state = orr_rebalance_state_name(view->state);
     bool waits = view->state == ORR_REBALANCE_RUNNING && figures.waiting != NULL;
+    bool has_failed =
+        outcome != NULL && outcome->error != NULL && !orr_rebalance_is_active(view->state);
 
     figures.outcome = outcome;
-    if (outcome != NULL && outcome->error != NULL && !orr_rebalance_is_active(view->state)) {
-        state = orr_rebalance_state_name(ORR_REBALANCE_FAILED);
-    }
     if (sim_options_has(self->options, "json")) {
-        sim_progress_json(&figures, state, stdout);
+        sim_progress_json(&figures, has_failed ? "failed" : state, stdout);
     } else if (view->state == ORR_REBALANCE_NONE) {
         fputs("The cluster has no plan.\n", stdout);
     } else {
-        printf("plan %" G_GUINT64_FORMAT " (%s): %s\n", view->version,
+        printf("plan %" G_GUINT64_FORMAT " (%s): %s", view->version,
                orr_pace_strategy_name(view->strategy), waits ? figures.waiting : state);
+        if (has_failed && view->state == ORR_REBALANCE_DONE) {
+            g_auto(GStrv) sentences = g_strsplit(outcome->error, ". ", 2);
+
+            printf(", but %s", sentences[0]); /* The advice follows on stderr. */
+        }
+        putchar('\n');
         sim_progress_summary(&figures, stdout);
     }
     fflush(stdout);
