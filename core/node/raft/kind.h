@@ -413,6 +413,8 @@ OrrTime orr_log_requests_deadline(const OrrNode *node);
 bool orr_leader_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out);
 void orr_leader_on_proposal(OrrNode *node, const OrrMember *peer, const OrrMove *head,
                             OrrEffects *out);
+/* True if the leader has yet to apply a configuration or a FORGET. */
+bool orr_leader_may_lose_voter(const OrrNode *node);
 /* True for a PROPOSAL or RELAY with a bid that was sent long ago. */
 bool orr_leader_is_late(const OrrNode *node, const OrrMember *peer, const OrrMessage *message);
 /* Tells learners of new entries: those that the entry concerns, or with NULL all. In a small

@@ -107,10 +107,11 @@ needs_vote_of(const OrrNode *node, const OrrId *gone, uint64_t round, bool old)
     return listed_lead > 0 && answering_lead <= 0;
 }
 
-/* True if the leader has yet to apply a configuration or a FORGET. */
-static bool
-may_lose_voter(const OrrRaft *raft)
+bool
+orr_leader_may_lose_voter(const OrrNode *node)
 {
+    const OrrRaft *raft = node->consensus->log.raft;
+
     for (uint64_t index = raft->applied + 1; index <= raft->state.log.last; index++) {
         OrrMapEntry entry;
 
@@ -141,7 +142,7 @@ may_forget(OrrNode *node, const OrrMapEntry *entry)
         peer->forget.round = raft->round;
         (void)orr_raft_read(raft); /* A read makes the leader send a heartbeat at once. */
     }
-    return !may_lose_voter(raft) &&
+    return !orr_leader_may_lose_voter(node) &&
            !needs_vote_of(node, &entry->subject, peer->forget.round, false) &&
            !(raft->members.joint &&
              needs_vote_of(node, &entry->subject, peer->forget.round, true));

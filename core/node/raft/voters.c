@@ -225,9 +225,9 @@ orr_voters_end_joint(OrrNode *node)
     }
 }
 
-/* The leader wishes only when it has applied its whole log, so that no FORGET of a new voter
- * can come before the wish. The map guards those that come after it. A leader that depends on
- * relays cannot tell which voters are lost. */
+/* The leader wishes only when it has applied each FORGET in its log, so that none of a new
+ * voter can come before the wish. The map guards those that come after it. A leader that
+ * depends on relays cannot tell which voters are lost. */
 void
 orr_voters_work(OrrNode *node)
 {
@@ -237,7 +237,7 @@ orr_voters_work(OrrNode *node)
     size_t count;
 
     orr_voters_end_joint(node);
-    if (status.role != ORR_RAFT_LEADER || status.applied_index != status.last_index ||
+    if (status.role != ORR_RAFT_LEADER || orr_leader_may_lose_voter(node) ||
         self->map->voters.joint ||
         node->context.members->voters_there < orr_members_majority_now(node->context.members)) {
         return;
