@@ -17,6 +17,7 @@ typedef enum Rank {
     RANK_VOTES,
     RANK_VOTES_ABSENT,
     RANK_HEALTHY,
+    RANK_RETIRING, /* Its FORGET may be abandoned, and one of three voters can be forgotten. */
     RANK_VOTES_LOST,
     RANK_NONE,
 } Rank;
@@ -78,9 +79,6 @@ rank_of(OrrNode *node, const OrrClusterMap *map, const OrrClusterMember *row)
     bool healthy = member != NULL && is_healthy(node, member);
     OrrConsensusPeer *peer;
 
-    if (row->retiring) {
-        return RANK_NONE;
-    }
     if (!votes(node, map, &row->id)) {
         return healthy && (row->process != 0 || map->index == 0) ? RANK_HEALTHY : RANK_NONE;
     }
@@ -148,6 +146,7 @@ orr_voters_choose(OrrNode *node, const OrrClusterMap *map, OrrRaftMember *voters
 
     for (guint i = 0; i < map->members->len; i++) {
         ranks[i] = rank_of(node, map, &rows[i]);
+        ranks[i] = rows[i].retiring ? MAX(ranks[i], RANK_RETIRING) : ranks[i];
         size += ranks[i] != RANK_NONE;
     }
     size = MIN(size, most != 0 && most <= VOTERS_MAX ? most : VOTERS_USUAL);
