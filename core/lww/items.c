@@ -254,6 +254,7 @@ walk_field(const OrrValue *stored, void *context)
 {
     Walk *walk = context;
 
+    walk->self->walked_fields++;
     walk->item.name.field = stored->key;
     (void)decode(&walk->item, stored->value, walk->self->shares.walked);
     walk->visit(walk->self, &walk->item, walk->context);

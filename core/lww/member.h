@@ -213,6 +213,7 @@ struct OrrLww {
     bool imported;
     uint64_t live_hints[LIVE_HINTS]; /* by hash of a key: a cursor near a field with a value */
     uint64_t cleared[LIVE_HINTS]; /* expired hashes whose old fields the host does not have */
+    uint64_t walked_fields;       /* Tests bound the work by this count. */
     Mark last_increment;          /* The clock does not follow the stamps of all increments. */
     OrrMerger *merger;
     OrrReconcileSums *sums;

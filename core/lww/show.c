@@ -209,6 +209,14 @@ show_expiry(OrrLww *self, const Item *old, const OrrVersioned *head)
     }
 }
 
+static bool
+outlasts(OrrLww *self, const OrrVersioned *value, Mark end)
+{
+    OrrVersioned rest = orr_lww_after(self, value, end);
+
+    return lww_has_value(&rest);
+}
+
 void
 orr_lww_show_change(OrrLww *self, const Item *old, const OrrVersioned *value)
 {
@@ -217,7 +225,7 @@ orr_lww_show_change(OrrLww *self, const Item *old, const OrrVersioned *value)
     if (lww_has_value(value)) {
         HashLife hash = stored_life(self, name);
 
-        if (hash.end != 0) {
+        if (hash.end != 0 && outlasts(self, value, hash.end)) {
             show_next_life(self, name, &hash, false);
         }
         if (show_value(self, name, value, &hash)) {

@@ -354,6 +354,23 @@ open_hash(OrrLww *self, const OrrLwwName *name)
     return expire_ms;
 }
 
+/* True if a field has expired on its way, as in a slot move, and the hash here has the deadline
+ * that the field names. The field then joins that life. A new life for each such field would
+ * walk the whole hash, and would end the fields that a renewal can still keep. */
+static bool
+is_late_field(OrrLww *self, const OrrLwwName *name, int64_t expire_ms, int64_t hash_expire_ms)
+{
+    int64_t first_ms = expire_ms != 0 ? MIN(expire_ms, hash_expire_ms) : hash_expire_ms;
+    Item head;
+
+    if (hash_expire_ms == 0 || first_ms > self->now.wall_ms) {
+        return false;
+    }
+    head = orr_lww_read_head(self, name);
+    return !lww_has_value(&head.value) &&
+           orr_versioned_expire_ms(&head.value) == hash_expire_ms;
+}
+
 /* `hash_expire_ms`: the new expiry of the hash of a field; NULL: it stays. */
 static void
 write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *hash_expire_ms)
@@ -363,7 +380,10 @@ write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *
     Item item;
 
     if (name->is_field && write.kind == ORR_WRITE_STRING) {
-        expire_ms = open_hash(self, name);
+        bool is_late = hash_expire_ms != NULL &&
+                       is_late_field(self, name, write.expire_ms, *hash_expire_ms);
+
+        expire_ms = is_late ? *hash_expire_ms : open_hash(self, name);
         new_expiry = hash_expire_ms != NULL && *hash_expire_ms != expire_ms;
     }
     if (!name->is_field && write.kind == ORR_WRITE_DELETE &&

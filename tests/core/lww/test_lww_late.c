@@ -1,11 +1,11 @@
-/* The writes of an absent or removed member arrive after the others have dropped their deletes.
- */
-#include "lww_rig.h"
+/* The writes of an absent or removed member arrive after the others have dropped their deletes,
+ * and the fields of a hash arrive after its deadline. */
+#include "lww_expiry_rig.h"
+
+#include "lww/member.h"
 
 #include "lww/host.h"
 
-#define S ORR_NS_PER_S
-#define MS ORR_NS_PER_MS
 #define LATE 2u /* This member is cut off. */
 
 /* The other two members know only the first `count` members. */
@@ -278,6 +278,137 @@ test_pending_deletes_are_unshared(void)
     rig_clear(&rig);
 }
 
+/* The work for a hash at its deadline is linear in its fields. */
+
+#define FIELDS 200u
+#define WALKS_MAX 8u
+
+typedef enum Deadline { OF_HASH, OF_FIELDS } Deadline;
+
+/* Member 0 writes these fields with the records of a slot move. */
+static void
+import(Rig *rig, const char *key, unsigned first, unsigned end, Deadline of, int64_t at_ms)
+{
+    for (unsigned i = first; i < end; i++) {
+        g_autofree char *field = g_strdup_printf("f%u", i);
+        OrrRecord record = {.kind = ORR_RECORD_HASH_FIELD,
+                            .slot = orr_slot_of_key(orr_bytes_of_string(key)),
+                            .key = orr_bytes_of_string(key),
+                            .field = orr_bytes_of_string(field),
+                            .value = orr_bytes_of_string("1"),
+                            .expire_ms = of == OF_HASH ? at_ms : at_ms + 3600000,
+                            .field_expire_ms = of == OF_HASH ? 0 : at_ms};
+
+        T_REQUIRE(orr_lww_apply(rig->members[0].lww, rig_now(&rig->members[0]), &record) ==
+                  ORR_OK);
+    }
+}
+
+static void
+check_shown(Rig *rig, const char *key, unsigned expected)
+{
+    for (unsigned at = 0; at < rig->count; at++) {
+        unsigned shown = 0;
+
+        for (unsigned i = 0; i < FIELDS; i++) {
+            g_autofree char *field = g_strdup_printf("f%u", i);
+
+            shown += *rig_hget(rig, at, key, field) == '1';
+        }
+        T_EQ(shown, expected);
+    }
+}
+
+static void
+check_work(const Rig *rig, unsigned hashes)
+{
+    for (unsigned at = 0; at < rig->count; at++) {
+        uint64_t walked = rig->members[at].lww->walked_fields;
+
+        printf("member %u has walked %" G_GUINT64_FORMAT " fields\n", at, walked);
+        T_TRUE(walked <= (uint64_t)WALKS_MAX * FIELDS * hashes);
+    }
+}
+
+static void
+test_a_deadline_passes_during_an_import(void)
+{
+    for (unsigned run = 0; run < 2 * WAYS; run++) {
+        Deadline of = (Deadline)(run / WAYS);
+        int64_t at_ms;
+        Rig rig;
+
+        begin(&rig, 2, (Way)(run % WAYS), 1);
+        at_ms = rig_now(&rig.members[0]).wall_ms + 200;
+        import(&rig, "h", 0, FIELDS / 4, of, at_ms);
+        rig_run(&rig, 200 * MS);
+        rig_cut(&rig, 1, run % WAYS != BY_BACKLOG);
+        import(&rig, "h", FIELDS / 4, FIELDS, of, at_ms);
+        rig_run(&rig, run % WAYS == BY_REBUILD ? 4 * S : 0);
+        rig_cut(&rig, 1, false);
+        rig_run(&rig, 2 * S);
+        check_shown(&rig, "h", 0);
+        check_work(&rig, 1);
+
+        rig_restart_all(&rig);
+        check_shown(&rig, "h", 0);
+        import(&rig, "h", 0, FIELDS / 2, OF_HASH, 0);
+        rig_run(&rig, 2 * S);
+        check_shown(&rig, "h", FIELDS / 2);
+        check_work(&rig, 1);
+        rig_clear(&rig);
+    }
+}
+
+static void
+test_a_renewal_keeps_fields_that_came_late(void)
+{
+    int64_t at_ms;
+    Rig rig;
+
+    begin(&rig, 2, BY_BACKLOG, 1);
+    rig.members[1].clock_ahead_ms = -300;
+    at_ms = rig_now(&rig.members[0]).wall_ms + 100;
+    import(&rig, "h", 0, FIELDS / 2, OF_HASH, at_ms);
+    rig_run(&rig, 150 * MS);
+    import(&rig, "h", FIELDS / 2, FIELDS, OF_HASH, at_ms);
+    rig_run(&rig, 100 * MS);
+    rig_expire(&rig, 1, "h", 60000);
+    rig_run(&rig, 2 * S);
+    check_shown(&rig, "h", FIELDS);
+    rig_clear(&rig);
+}
+
+/* The two hashes have the same entry in OrrLww.cleared. */
+static void
+test_fields_of_expired_hashes_arrive_in_turn(void)
+{
+    char keys[2][16] = {"h", ""};
+    uint64_t entries[2] = {0, 1};
+    int64_t at_ms;
+    Rig rig;
+
+    begin(&rig, 2, BY_BACKLOG, 1);
+    for (unsigned i = 0; entries[0] != entries[1]; i++) {
+        g_snprintf(keys[1], sizeof keys[1], "h%u", i);
+        for (unsigned k = 0; k < 2; k++) {
+            OrrLww *lww = rig.members[1].lww;
+            OrrLwwName name = orr_lww_name(lww, orr_bytes_of_string(keys[k]), NULL);
+
+            entries[k] = orr_lww_hash(lww, &name) % LIVE_HINTS;
+        }
+    }
+    at_ms = rig_now(&rig.members[0]).wall_ms;
+    for (unsigned i = 0; i < 2 * FIELDS; i++) {
+        import(&rig, keys[i % 2], i / 2, i / 2 + 1, OF_HASH, at_ms);
+    }
+    rig_run(&rig, S);
+    check_shown(&rig, keys[0], 0);
+    check_shown(&rig, keys[1], 0);
+    check_work(&rig, 2);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
     TEST(test_pending_deletes_are_unshared),
     TEST(test_a_restart_keeps_which_peer_is_absent),
@@ -288,6 +419,9 @@ static const Test TESTS[] = {
     TEST(test_undone_deletes_are_listed_after_a_restart),
     TEST(test_a_revived_sum_is_listed),
     TEST(test_a_crash_keeps_the_record_of_received_writes),
+    TEST(test_a_deadline_passes_during_an_import),
+    TEST(test_a_renewal_keeps_fields_that_came_late),
+    TEST(test_fields_of_expired_hashes_arrive_in_turn),
 };
 
 T_MAIN("lww_late", TESTS)
