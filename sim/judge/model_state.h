@@ -222,9 +222,9 @@ typedef struct ModelHost {
     bool runs_lww;          /* at the last look */
     bool takes_writes;      /* as of the last look */
     bool is_forced;         /* an operator has told it to take over whatever it lacks */
-    bool was_harmed; /* its disk has lost synced data, and it has not been stepped since */
+    bool was_harmed;     /* its disk has lost synced data, and it has not been stepped since */
+    bool has_cache_data; /* Since it was a cache, it is a primary that has not served. */
     SimDiskHarm harm;
-    bool has_cache_data;   /* Since it was a cache, it is a primary that has not served. */
     uint32_t cache_term;   /* This was its last term with the data of a cache, or 0. */
     OrrTime cache_term_ns; /* The model first saw that term then. */
     OrrTime lww_since_ns;
