@@ -1,5 +1,6 @@
 # A reset node gets a slot by hand, with the version of its owner's claim, and then meets the owner.
 # The owner is reset first, so that its shard has a random id, too.
+# The pause of n4 makes the reset node hold the slot back; otherwise it serves as a cluster of its own.
 #
 # Source: a review of the code.
 #
@@ -31,6 +32,7 @@ timeline:
   - 5s: expect n1 answers CLUSTER RESET SOFT
   - 5.1s: join n4
   - 5.2s: meet n4 via n1
+  - 5.9s: pause n4 for 2s
   - 6s: admin n1 CLUSTER ADDSLOTS 3300
   - 7.1s: meet n1 via n2
   - 10s: expect n2 answers GET b -> old
