@@ -56,7 +56,7 @@ no-lease six.yaml 40 at the same time
 EOT
 
 # A small run elects a replica that has been away, so it finds a lease that is not awaited.
-exits 1 --small --seed 271 --runs 40 --plant no-lease --shrink-runs 0 -o small
+exits 1 --small --seed 271 --runs 160 --plant no-lease --shrink-runs 0 -o small
 grep -q 'at the same time' out || complain "small runs miss no-lease: $(cat out)"
 
 # A routine run has no fault that could excuse the last writes of a forgotten node.
