@@ -19,12 +19,17 @@ is_off(const OrrLeases *leases)
 
 /* True if the member may serve, by this voter's lease or vote, slots that its shard has lost.
  * A cache passes slots on without asking the next primary of their owner. That primary may have
- * been elected without news of a gift, or may have refuted its death behind a cut. */
+ * been elected without news of a gift, or may have refuted its death behind a cut. Other shards
+ * lose slots unasked only as failed ones, but the verdict can come before the lease ends. */
 static bool
 may_serve_lost_slots(const OrrLeases *leases, OrrTime now_ns, const OrrMember *member)
 {
-    if (member == leases->context->members->self || member->probe.had_same_slots ||
-        member->probe.granted_until <= now_ns ||
+    bool may_be_unasked = orr_replication_kind(leases->context->settings)->may_lose_data ||
+                          member->state == ORR_MEMBER_FAILED ||
+                          member->probe.suspicion != ORR_SUSPICION_NONE;
+
+    if (!may_be_unasked || member == leases->context->members->self ||
+        member->probe.had_same_slots || member->probe.granted_until <= now_ns ||
         orr_detector_process_dead(leases->detector, member)) {
         return false;
     }
@@ -38,9 +43,6 @@ awaits_losers(OrrLeases *leases, OrrTime now_ns, const OrrMember *heir)
 {
     const OrrMembers *members = leases->context->members;
 
-    if (!orr_replication_kind(leases->context->settings)->may_lose_data) {
-        return false;
-    }
     for (size_t i = 0; i < members->count; i++) {
         if (members->list[i]->shard != heir->shard &&
             may_serve_lost_slots(leases, now_ns, members->list[i])) {
