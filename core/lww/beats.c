@@ -55,10 +55,12 @@ may_be_outdated(const OrrLww *self, const Peer *peer)
            (self->had_stale_peer && orr_marks_get(self->current_peers, &peer->id, 1) == 0);
 }
 
+/* True if the peer may still bring writes that it made while it lacked such a delete. */
 static bool
 is_stale(const OrrLww *self, const Peer *peer)
 {
-    return may_be_outdated(self, peer) || lww_has_stale_operations(self, peer);
+    return may_be_outdated(self, peer) || lww_has_stale_operations(self, peer) ||
+           peer->has_late_writes;
 }
 
 /* On disk */
@@ -89,7 +91,7 @@ put_current_peers(OrrLww *self, GByteArray *bytes)
     for (guint i = 0; i < self->peers->len; i++) {
         const Peer *peer = lww_peer_at(self, i);
 
-        if (!is_stale(self, peer) && !peer->has_late_writes) {
+        if (!is_stale(self, peer)) {
             orr_marks_raise(current, (MarkOf){.node = peer->id, .incarnation = 1, .mark = 1});
         }
     }
