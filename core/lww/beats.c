@@ -19,7 +19,8 @@ enum {
     BEAT_LEAVING = 1 << 8,
     BEAT_UNSTORED = 1 << 9,
     BEAT_DISK_FAILED = 1 << 10,
-    BEAT_INFORMS = 1 << 11, /* The sender writes NOTE_INFORMED. */
+    BEAT_INFORMS = 1 << 11,  /* The sender writes NOTE_INFORMED. */
+    BEAT_SET_BACK = 1 << 12, /* See lww_is_set_back(). */
 };
 
 /* These flags and the purges follow the stored vectors, where 0.2.0 stops reading. */
@@ -113,8 +114,9 @@ orr_lww_store_marks(OrrLww *self)
     orr_put_marks(bytes, self->evicted);
     orr_put_number(bytes, stored_flags(self));
     orr_lww_put_purges(self, bytes);
-    if ((stored_flags(self) & STORED_STALE_PEER) != 0) {
+    if ((stored_flags(self) & STORED_STALE_PEER) != 0 || self->sweep.deadline_ms != 0) {
         put_current_peers(self, bytes);
+        orr_put_number(bytes, (uint64_t)self->sweep.deadline_ms);
     }
     g_array_set_size(self->receipt, 0);
     if (!orr_bytes_equal(orr_lww_bytes(bytes), orr_lww_bytes(self->stored_marks))) {
@@ -146,6 +148,9 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
     orr_lww_get_purges(self, &reader);
     if (reader.rest.size > 0) {
         orr_get_marks(&reader, self->current_peers);
+    }
+    if (reader.rest.size > 0) {
+        self->sweep.deadline_ms = orr_get_time(&reader);
     }
     return !reader.failed;
 }
@@ -370,6 +375,7 @@ send_beat(OrrLww *self, Peer *peer)
                    (peer->refusing ? BEAT_REFUSING : 0) | (self->settled ? BEAT_SETTLED : 0) |
                    (peer->ignored ? BEAT_REPEAT : 0) | (self->is_unstored ? BEAT_UNSTORED : 0) |
                    (self->disk_failed ? BEAT_DISK_FAILED : 0) |
+                   (lww_is_set_back(self) ? BEAT_SET_BACK : 0) |
                    (self->is_leaving ? BEAT_LEAVING | BEAT_HURRY : 0)));
     orr_put_number(bytes, peer->incarnation);
     orr_put_number(bytes, (uint64_t)CLAMP(self->now.wall_ms, 0, MARK_WALL_MAX_MS));
@@ -532,6 +538,7 @@ take_state(OrrLww *self, Peer *peer, const Beat *beat)
     peer->has_evicted = (beat->flags & BEAT_EVICTED) != 0;
     peer->is_unstored = (beat->flags & BEAT_UNSTORED) != 0;
     peer->disk_failed = (beat->flags & BEAT_DISK_FAILED) != 0;
+    peer->is_set_back = (beat->flags & BEAT_SET_BACK) != 0;
     peer->is_leaving = (beat->flags & BEAT_LEAVING) != 0;
     if ((beat->flags & BEAT_HURRY) != 0) {
         self->beat_at = MIN(self->beat_at, self->now.mono_ns + HURRY_NS / 2);

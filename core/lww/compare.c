@@ -497,7 +497,8 @@ find_cause(const OrrLww *self, const Peer *peer, OrrLwwCause *cause)
         return false; /* it is rebuilt first */
     }
     return *cause == ORR_LWW_ASKED || *cause == ORR_LWW_GAP ||
-           (self->config.compare_ns > 0 && !self->full &&
+           ((self->config.compare_ns > 0 || lww_is_set_back(self) || peer->is_set_back) &&
+            !self->full &&
             (now >= self->compare.due_at ||
              (peer->difference != 0 && peer->difference != peer->looked_for &&
               now - peer->differs_at >= DIFFERS_NS)));

@@ -99,6 +99,7 @@ typedef struct Peer {
     bool is_leaving;
     bool disk_failed;
     bool is_unstored; /* See orr_lww_set_disk(). */
+    bool is_set_back; /* See lww_is_set_back(). */
     /* An earlier `seen` of it waits in `pending` until this member has all of it, too. */
     Marks *pending;
     OrrTime pending_at; /* ORR_NEVER: none waits */
@@ -290,6 +291,7 @@ struct OrrLww {
         OrrKeyspaceCursor cursor;
         size_t deletes; /* seen since the round began */
         int64_t oldest_ms;
+        int64_t deadline_ms; /* No value that a sweep has found expired had a later one. */
     } sweep;
     OrrTime ack_at; /* ORR_NEVER: nothing new */
     OrrTime beat_at;
@@ -326,6 +328,14 @@ static inline int64_t
 lww_wall_ms(const OrrLww *self)
 {
     return CLAMP(self->now.wall_ms - self->clock_ahead_ms, 2, MARK_WALL_MAX_MS);
+}
+
+/* True if the clock has gone back, so that a value which a member has dropped as expired may be
+ * alive again on another. */
+static inline bool
+lww_is_set_back(const OrrLww *self)
+{
+    return self->now.wall_ms < self->sweep.deadline_ms;
 }
 
 static inline Peer *

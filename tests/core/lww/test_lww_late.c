@@ -242,6 +242,64 @@ test_a_restart_keeps_which_peer_is_absent(void)
     rig_clear(&rig);
 }
 
+/* The absent member has a fast clock, so its writes arrive well after its rebuild. The others
+ * list them, whenever all members restart in that time. */
+static void
+test_a_restart_keeps_that_late_writes_are_due(void)
+{
+    for (OrrTime delay_ns = 0; delay_ns < 4 * S; delay_ns += 200 * MS) {
+        bool was_listed;
+        Rig rig;
+
+        miss_deletes(&rig);
+        rig.members[LATE].clock_ahead_ms = 600000;
+        rig_sync(&rig.members[LATE]);
+        rig_crash(&rig, LATE, false);
+        rig_set(&rig, LATE, "session", "fast");
+        rig.members[LATE].clock_ahead_ms = 0;
+        rig.tick_ns = 50 * MS;
+        rig_cut(&rig, LATE, false);
+        rig_run(&rig, delay_ns);
+        was_listed = is_listed(&rig, 0, "session", "fast");
+        rig_restart_all(&rig);
+        bring_back(&rig);
+
+        T_STR_EQ(rig_get(&rig, 0, "session"), "fast");
+        T_TRUE(was_listed || is_listed(&rig, 0, "session", "fast"));
+        rig_clear(&rig);
+    }
+}
+
+/* One member has dropped an expired key, and all clocks go back to before its deadline. The
+ * members become equal again, also if they never compare in the background. */
+static void
+test_clocks_go_back_behind_a_dropped_key(void)
+{
+    for (unsigned restarts = 0; restarts < 2; restarts++) {
+        Rig rig;
+
+        rig_fill(&rig, 2, 1);
+        rig.config.compare_ns = 0;
+        rig_restart_all(&rig);
+        orr_lww_doubt_clock(rig.members[1].lww, true);
+        rig_set(&rig, 0, "session", "old");
+        rig_expire(&rig, 0, "session", 30000);
+        rig_run(&rig, 35 * S);
+        T_EQ(rig_view(&rig, 0).keys, 0);
+        T_EQ(rig_view(&rig, 1).keys, 1);
+
+        rig.members[0].clock_ahead_ms = rig.members[1].clock_ahead_ms = -30000;
+        if (restarts) {
+            rig_restart_all(&rig);
+        }
+        rig_run(&rig, 10 * S);
+
+        T_STR_EQ(rig_get(&rig, 0, "session"), "old");
+        T_TRUE(rig_is_equal(&rig));
+        rig_clear(&rig);
+    }
+}
+
 static void
 count_delete(void *count, const OrrLwwName *name, const OrrVersioned *value)
 {
@@ -412,6 +470,8 @@ test_fields_of_expired_hashes_arrive_in_turn(void)
 static const Test TESTS[] = {
     TEST(test_pending_deletes_are_unshared),
     TEST(test_a_restart_keeps_which_peer_is_absent),
+    TEST(test_a_restart_keeps_that_late_writes_are_due),
+    TEST(test_clocks_go_back_behind_a_dropped_key),
     TEST(test_a_delete_of_another_type_is_listed),
     TEST(test_a_late_expiry_spares_a_new_hash),
     TEST(test_an_expired_field_does_not_return),
