@@ -17,6 +17,7 @@ cluster:
   nodes: n1..n4
   settings: {coordination: raft, node-timeout: 500ms}
 timeline:
+  - 2s: admin n2 CLUSTER SETSLOT 5000 MIGRATING n1
   - 3s: cut n2 <-> voters except n2  for 6s
   - 3999ms: hold any except voters -> voters  for 6s
   - 4s: admin n2 CLUSTER SETSLOT 5000 NODE n1

@@ -25,4 +25,5 @@ timeline:
   - 2.5s: admin n1 CLUSTER CANCELSLOTMIGRATIONS
   - 3.5s: expect n1 answers DEL b -> 1
   - 3.6s: admin n1 CLUSTER SETSLOT 3300 NODE n2
+  - 8.5s: admin n1 CLUSTER SETSLOT 3300 NODE n2
   - 9s: expect n2 answers GET b -> nil

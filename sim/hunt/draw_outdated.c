@@ -158,6 +158,10 @@ draw_late_verdict(Timeline *self)
     sim_draw_narrow_operations(self);
     draw_from(self, sim_hunt_detours, "{source}", cut_ms, healed_ms - cut_ms);
     if (sim_templates_chance(templates, 60)) {
+        if (sim_templates_chance(templates, 70)) {
+            draw_from(self, sim_hunt_offers, "{source}", cut_ms - FIRST_MS, 0);
+            set_ends(draw, owner, other);
+        }
         draw_from(self, sim_hunt_gifts, "{source}", change_ms, 0);
     }
     if (sim_templates_chance(templates, 60)) {
@@ -238,6 +242,40 @@ draw_absence(Timeline *self)
     draw->settle_ms = MAX(self->last_ms, cut_ms + lasts_ms) + 2 * draw->timeout_ms;
 }
 
+/* In these runs a shard gets a slot while one of its nodes has the keys of an earlier move:
+ *
+ *     ^ the slot begins to move
+ *      |------ a node at one end misses the outcome ------|
+ *                 ^   ^ the other end empties the slot, and gives it to this end
+ *                                                       ^ the primary of this end goes
+ */
+static void
+draw_missed_outcome(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned move_ms = 3 * FIRST_MS;
+    unsigned lasts_ms = sim_draw_between_ms(draw, 200, 600);
+    unsigned back_ms = move_ms + lasts_ms;
+    bool is_target_away = sim_templates_chance(templates, 50);
+    unsigned stale = is_target_away ? draw->away : draw->home;
+    unsigned owner = is_target_away ? draw->home : draw->away;
+
+    set_ends(draw, draw->home, draw->away);
+    draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
+    sim_draw_aim_at(draw, stale);
+    draw_from(self, sim_hunt_absences, "{{replica}|{replica}|{member}|shard {shard}}",
+              move_ms + sim_draw_span_ms(draw, 100), lasts_ms);
+    sim_draw_command(self, HUNT_DEPOSITION, "{primary}",
+                     back_ms - sim_draw_between_ms(draw, 0, 100), lasts_ms, NULL);
+    for (unsigned i = sim_templates_number(templates, "{1|2|4}"); i > 0; i--) {
+        set_ends(draw, owner, stale);
+        draw_from(self, sim_hunt_empty_returns, "{member}",
+                  move_ms + sim_templates_below(templates, lasts_ms), 0);
+    }
+    draw->settle_ms = MAX(self->last_ms, back_ms) + 3 * draw->timeout_ms;
+}
+
 /* The choice has a stream of its own, so that it shifts no draw of the other runs. */
 void
 sim_draw_reassignments(Timeline *self)
@@ -247,6 +285,8 @@ sim_draw_reassignments(Timeline *self)
 
     if ((draw->traits & HUNT_RAFT) != 0 && orr_rng_below(&rng, 5) < 2) {
         draw_late_verdict(self);
+    } else if (orr_rng_below(&rng, 4) == 0) {
+        draw_missed_outcome(self);
     } else {
         draw_absence(self);
     }

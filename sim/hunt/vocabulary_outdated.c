@@ -5,6 +5,7 @@
 
 #define SEIZES (HUNT_KEY_MOVES | HUNT_FORCED)
 #define CLOSE_SLOT "admin primaries {set-slot} STABLE"
+#define EMPTY_SLOT "admin {source} CLUSTER FLUSHSLOT {one-slot}; "
 #define SHIFTS (HUNT_REMOVED | HUNT_CHANGES_SHARD)
 
 const SimHuntRow sim_hunt_disk_lags[] = {
@@ -96,6 +97,23 @@ const SimHuntRow sim_hunt_returns[] = {
     {0},
 };
 
+const SimHuntRow sim_hunt_range_moves[] = {
+    {1, "admin {target} CLUSTER MIGRATION IMPORT {one-slot} {one-slot}", HUNT_SHARDS, 0,
+     HUNT_PLANS, NULL},
+    {0},
+};
+
+/* A busy slot is empty only for a moment, and only an empty slot can be given away. */
+const SimHuntRow sim_hunt_empty_returns[] = {
+    {3, EMPTY_SLOT "admin {{source}|{source}|{target}|primaries} {set-slot} NODE {target}",
+     HUNT_SHARDS, HUNT_RESETS, HUNT_FLUSHED | SEIZES, CLOSE_SLOT},
+    {1,
+     "admin {source} {set-slot} MIGRATING {target}; " EMPTY_SLOT
+     "admin {source} {set-slot} NODE {target}",
+     HUNT_SHARDS, HUNT_RESETS, HUNT_FLUSHED | SEIZES, CLOSE_SLOT},
+    {0},
+};
+
 /* The language cannot name the Raft leader, so these rows cut the links to several nodes. */
 const SimHuntRow sim_hunt_detours[] = {
     {6, "{cut|cut|hold} {node} <-> voters except {node}  for {lasts}", 0, 0, 0, NULL},
@@ -104,6 +122,13 @@ const SimHuntRow sim_hunt_detours[] = {
     {2, "{cut|hold} {node} {arrow} random {1|2} of voters  for {lasts}", 0, 0, 0, NULL},
     {1, "cut voters <-> voters  for {lasts}", 0, 0, 0, NULL},
     {1, "partition {bridge|majorities-ring}  for {lasts}", HUNT_NODES, 0, 0, NULL},
+    {0},
+};
+
+/* The receiver accepts the slot before the cut, so that the later gift does not wait for it. */
+const SimHuntRow sim_hunt_offers[] = {
+    {1, "admin {node} CLUSTER SETSLOT {idle-slot} MIGRATING {target}", HUNT_SHARDS, HUNT_RESETS,
+     HUNT_KEY_MOVES, "admin primaries CLUSTER SETSLOT {idle-slot} STABLE"},
     {0},
 };
 

@@ -15,6 +15,9 @@
     "TRYAGAIN A member may have old keys of the slot: wait until it has caught up, or stop "   \
     "it and run CLUSTER FORGET"
 #define ERROR_FAILED_TARGET "TRYAGAIN Target node has failed, and may have old keys of the slot"
+#define ERROR_TARGET_KEYS                                                                      \
+    "TRYAGAIN The target has not confirmed that its shard has no old keys of the slot. Send "  \
+    "this command to the target first"
 #define ERROR_STRANDED                                                                         \
     "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
     "The new owner fetches them in a moment. If it does not, delete after ASKING those that "  \
@@ -233,7 +236,7 @@ orr_cluster_awaits_old_keys(OrrCommandContext *context, OrrSlotRange range)
     bool has_foreign = false;
 
     for (uint16_t slot = range.first; slot <= range.last; slot++) {
-        if (has_old_keys(node, slot)) {
+        if (has_old_keys(node, slot) || orr_ranges_reserve(node, slot)) {
             orr_reply_error(context->reply, ERROR_OLD_KEYS);
             return true;
         }
@@ -246,13 +249,30 @@ orr_cluster_awaits_old_keys(OrrCommandContext *context, OrrSlotRange range)
     return has_foreign && awaits_members(context, range);
 }
 
-/* A failed node may have missed the end of an earlier move, and would serve that copy. */
+/* A failed node accepts no offer, so a new move would only send clients to it. */
 static bool
 is_failed_target(const OrrNode *node, uint16_t slot, const OrrMember *target)
 {
     return target->state == ORR_MEMBER_FAILED && orr_open_find(node->moves, slot) == NULL &&
            !orr_abandoned_has(node->moves, slot, &target->shard->id) &&
            !orr_node_may_lose_data(node) && !orr_imitates(&node->config.settings);
+}
+
+/* True if the target has yet to accept the slot; the command is then taken care of. */
+static bool
+awaits_target(OrrCommandContext *context, uint16_t slot, const OrrMember *target)
+{
+    OrrNode *node = orr_command_node(context);
+
+    if (orr_offer_slot(node, slot, target)) {
+        return false;
+    }
+    if (target->state == ORR_MEMBER_FAILED) {
+        orr_reply_error(context->reply, ERROR_FAILED_TARGET);
+    } else if (!orr_quiesce_park(node, orr_command_client(context))) {
+        orr_reply_error(context->reply, ERROR_TARGET_KEYS);
+    }
+    return true;
 }
 
 static bool
@@ -310,6 +330,9 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
                        : awaits_drops(context, slot) || awaits_late_clients(context, slot))) {
         orr_cluster_trace_admin(context);
         orr_slot_set_put(&node->moves->asked_unopened, slot, false);
+        if (owned) {
+            (void)orr_offer_slot(node, slot, member); /* SETSLOT NODE then need not wait. */
+        }
         propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);
     }
 }
@@ -394,11 +417,8 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
                                         "still hold keys for this hash slot.");
         return;
     }
-    if (is_failed_target(node, slot, to)) {
-        orr_reply_error(context->reply, ERROR_FAILED_TARGET);
-        return;
-    }
-    if (orr_cluster_may_lack_keys(context) || awaits_replicas(context, slot, &to->shard->id)) {
+    if (orr_cluster_may_lack_keys(context) || awaits_target(context, slot, to) ||
+        awaits_replicas(context, slot, &to->shard->id)) {
         return;
     }
     orr_cluster_trace_admin(context);

@@ -10,6 +10,7 @@ core_sources += files(
   'move_large.c',
   'move_mates.c',
   'move_missed.c',
+  'move_offer.c',
   'move_open.c',
   'move_out.c',
   'move_returned.c',

@@ -115,6 +115,7 @@ orr_node_moves_begin(OrrNode *node)
 
     moves->open = g_array_new(false, true, sizeof(OrrOpenSlot));
     moves->gifts = g_array_new(false, true, sizeof(OrrSlotsRecord));
+    moves->offers = g_array_new(false, false, sizeof(OrrOffer));
     moves->mates = g_array_new(false, true, sizeof(OrrMate));
     moves->waits = g_array_new(false, true, sizeof(OrrOpenWait));
     moves->done = g_array_new(false, true, sizeof(OrrMate));
@@ -152,6 +153,7 @@ orr_node_moves_free(OrrNode *node)
     g_array_unref(moves->abandoned);
     g_array_unref(moves->open);
     g_array_unref(moves->gifts);
+    g_array_unref(moves->offers);
     g_array_unref(moves->mates);
     g_array_unref(moves->waits);
     g_array_unref(moves->done);
@@ -466,6 +468,7 @@ follow_role(OrrNode *node, OrrEffects *out)
     node->coordinator->notice(node, ORR_NOTICE_REIGN, out);
     moves->thrown = 0;
     moves->reign_offset = 0;
+    g_array_set_size(moves->offers, 0);
     g_array_set_size(moves->mates, 0);
     orr_out_drop_all(node);
     /* A primary that only raises its epoch, as for `redis-cli --cluster fix`, keeps its

@@ -35,6 +35,7 @@
  *   move_abandoned.c moves that were closed while their target was dead
  *   move_missed.c the search for moves that the owner of their slot does not know
  *   move_returned.c keys that have gone back, for clients with an old ASK
+ *   move_offer.c the consent of a shard that is given a slot
  *   move_take.c  the last step: the slot changes hands
  *   move_waits.c what a move waits for, for INFO
  *   away.c       keys that go to servers outside of the cluster
@@ -137,6 +138,16 @@ typedef struct OrrAbandoned {
     bool is_outdated; /* The target must discard its keys. */
     uint64_t asked;   /* the number of the request to discard the keys; or 0 */
 } OrrAbandoned;
+
+/* The owner has offered this version of a slot to that shard. */
+typedef struct OrrOffer {
+    OrrId shard;
+    uint16_t slot;
+    bool is_accepted;
+    uint64_t version;
+    uint64_t number;
+    OrrTime again_at;
+} OrrOffer;
 
 /* The state of move_missed.c. Each bit of a mask stands for a group of 256 slots. */
 typedef struct OrrMoveSearch {
@@ -267,7 +278,8 @@ enum {
     ORR_CHECK_REDIRECTED = 1u << 3, /* The source may have sent clients to the target. */
     /* MOVE_CHECKED: clients have written these keys without their values, which are lost. */
     ORR_CHECK_OVERWRITTEN = 1u << 4,
-    ORR_CHECK_HELD = 1u << 5, /* An owner asks which of its slots have keys at the receiver. */
+    ORR_CHECK_HELD = 1u << 5,  /* An owner asks which of its slots have keys at the receiver. */
+    ORR_CHECK_OFFER = 1u << 6, /* An owner asks whether the receiver can take the slot. */
 };
 
 enum {
@@ -280,6 +292,7 @@ enum {
 struct OrrMoves {
     GArray *open;         /* of OrrOpenSlot, by slot */
     GArray *gifts;        /* of OrrSlotsRecord: the last slots that were given away */
+    GArray *offers;       /* of OrrOffer, the oldest first */
     uint64_t number;      /* of the table; grows with every change */
     uint64_t on_disk;     /* the newest that is */
     uint64_t epoch;       /* of the shard, at a replica: of the primary that told the table */
@@ -634,6 +647,15 @@ void orr_dead_restore(OrrMoves *moves, uint16_t slot, const OrrId *shard, uint64
 void orr_dead_inherit(OrrMoves *moves);
 void orr_dead_settle(OrrNode *node, OrrEffects *out);
 void orr_dead_free(gpointer dead);
+
+/* move_offer.c */
+/* True if the target's shard can take the slot. Otherwise this asks it, and the caller tries
+ * again. */
+bool orr_offer_slot(OrrNode *node, uint16_t slot, const OrrMember *target);
+void orr_offer_on_offer(OrrNode *node, const OrrMember *peer, const OrrMove *offer,
+                        OrrEffects *out);
+/* False if the MOVE_CHECKED answers no offer. */
+bool orr_offer_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer);
 
 /* move_take.c */
 /* Deletes the slot's expired keys. True if others are left. */

@@ -486,6 +486,10 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
     if (!orr_node_leads(node) || !orr_member_is_primary(peer)) {
         return;
     }
+    if ((move->flags & ORR_CHECK_OFFER) != 0) {
+        orr_offer_on_offer(node, peer, move, out);
+        return;
+    }
     if ((move->flags & ORR_CHECK_HELD) != 0) {
         orr_missed_on_question(node, peer, move, out);
         return;
@@ -560,6 +564,9 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
     OrrOpenSlot *open;
     OrrArrival *arrival = orr_in_asked(node, move->number);
 
+    if (orr_offer_on_answer(node, peer, move)) {
+        return;
+    }
     node->moves->questions -= node->moves->questions > 0;
     if (!orr_node_leads(node) || !orr_member_is_primary(peer)) {
         return;

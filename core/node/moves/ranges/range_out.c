@@ -9,6 +9,7 @@ orr_range_out_begin(OrrNode *node, OrrRangeMove *move, bool paced)
 {
     OrrRangeView *view = &move->view;
 
+    g_array_set_size(node->moves->offers, 0);
     move->epoch = orr_node_self(node)->shard->epoch;
     move->out.target_epoch = orr_move_primary(node, &move->shard)->shard->epoch;
     move->out.stream = orr_stream_new(node, move, paced);
