@@ -416,6 +416,9 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     set_base(&sight, &agreed.data);
     if (all_have_it && key->evicted_ns >= 0 && !sim_model_has_unaware_member(sight.host)) {
         key->evicted_ns = -1;
+    } else if (!all_have_it && key->evicted_ns < 0 && key->gone_ns > 0) {
+        /* A readmitted member has brought the key back while one that evicted it is down. */
+        key->evicted_ns = key->gone_ns;
     }
 }
 
