@@ -276,6 +276,40 @@ draw_missed_outcome(Timeline *self)
     draw->settle_ms = MAX(self->last_ms, back_ms) + 3 * draw->timeout_ms;
 }
 
+/* In these runs an owner gets a new lease just as it is replaced:
+ *
+ *     |------ it is away ------|   |--- it is away again ---|
+ *                         |-- its successor's links are slow --|
+ *                            ^ the successor takes a slot    ^ a voter restarts
+ */
+static void
+draw_early_return(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned away_ms = 3 * FIRST_MS;
+    unsigned back_ms = away_ms + sim_draw_between_ms(draw, 50, 250);
+    unsigned slow_ms = back_ms - sim_draw_between_ms(draw, 0, 30);
+    unsigned again_ms = back_ms + sim_draw_between_ms(draw, 1, 30);
+    bool is_whole_shard = sim_templates_chance(templates, 75);
+    const char *victims = is_whole_shard ? "shard {shard}" : "{source}";
+
+    set_ends(draw, draw->home, draw->away);
+    draw_from(self, sim_hunt_outages, victims, away_ms, back_ms - away_ms);
+    draw_from(self, sim_hunt_slow_successors, is_whole_shard ? "{target}" : "{replica}",
+              slow_ms, sim_draw_between_ms(draw, 10, 70));
+    draw_from(self, sim_hunt_absences, victims, again_ms, 2 * draw->timeout_ms);
+    if (is_whole_shard) {
+        draw_from(self, sim_hunt_seizures, "{member}",
+                  slow_ms + sim_templates_below(templates, again_ms - slow_ms + 1), 0);
+    }
+    if (sim_templates_chance(templates, 50)) {
+        draw_from(self, sim_hunt_owner_changes, "{any-primary}",
+                  again_ms + sim_draw_between_ms(draw, 0, 30), draw->timeout_ms);
+    }
+    draw->settle_ms = MAX(self->last_ms, again_ms) + 4 * draw->timeout_ms;
+}
+
 /* The choice has a stream of its own, so that it shifts no draw of the other runs. */
 void
 sim_draw_reassignments(Timeline *self)
@@ -287,6 +321,8 @@ sim_draw_reassignments(Timeline *self)
         draw_late_verdict(self);
     } else if (orr_rng_below(&rng, 4) == 0) {
         draw_missed_outcome(self);
+    } else if (orr_rng_below(&rng, 4) == 0) {
+        draw_early_return(self);
     } else {
         draw_absence(self);
     }

@@ -145,6 +145,8 @@ extern const SimHuntRow sim_hunt_owner_changes[];
 extern const SimHuntRow sim_hunt_detours[];
 extern const SimHuntRow sim_hunt_range_moves[];
 extern const SimHuntRow sim_hunt_empty_returns[];
+extern const SimHuntRow sim_hunt_outages[];
+extern const SimHuntRow sim_hunt_slow_successors[];
 extern const SimHuntRow sim_hunt_offers[];
 extern const SimHuntRow sim_hunt_gifts[];
 extern const SimHuntRow sim_hunt_proposals[];

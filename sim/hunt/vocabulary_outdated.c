@@ -114,6 +114,21 @@ const SimHuntRow sim_hunt_empty_returns[] = {
     {0},
 };
 
+const SimHuntRow sim_hunt_outages[] = {
+    {3, "kill {node}  restart after {lasts}", 0, 0, 0, NULL},
+    {2, "isolate {node}  for {lasts}", 0, 0, 0, NULL},
+    {0},
+};
+
+/* The successor does not hear of the return, and its own messages are late. */
+const SimHuntRow sim_hunt_slow_successors[] = {
+    {1,
+     "cut {source} {arrow} {node}  for 3s; "
+     "{hold|hold|cut} {any -> {node}|{node} -> any|{node} <-> any}  for {lasts}",
+     HUNT_NODES, 0, 0, NULL},
+    {0},
+};
+
 /* The language cannot name the Raft leader, so these rows cut the links to several nodes. */
 const SimHuntRow sim_hunt_detours[] = {
     {6, "{cut|cut|hold} {node} <-> voters except {node}  for {lasts}", 0, 0, 0, NULL},
