@@ -125,6 +125,8 @@ orr_detector_on_link(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
         /* The verdict stands, but a move of slots need not wait for a dead process. */
         if (state == ORR_LINK_REFUSED && probe->refused_since == 0) {
             probe->refused_since = probe->refused_last = now_ns;
+        } else if (state == ORR_LINK_REFUSED && probe->suspicion == ORR_SUSPICION_DEAD) {
+            probe->refused_last = now_ns;
         }
         return;
     }

@@ -401,7 +401,8 @@ bool
 orr_detector_process_dead(const OrrDetector *detector, const OrrMember *member)
 {
     (void)detector;
-    return member->probe.suspicion == ORR_SUSPICION_DEAD;
+    /* The suspicion outlasts the news of a restart, but the new process may get a lease. */
+    return member->probe.suspicion == ORR_SUSPICION_DEAD && member->probe.refused_since != 0;
 }
 
 /* A new incarnation is not accused for the old one. But other nodes that hear the member prove

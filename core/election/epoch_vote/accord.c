@@ -17,19 +17,38 @@ is_off(const OrrLeases *leases)
 
 /* The voter */
 
+/* A claim can come with the very probe that asks for the accord. The table of members counts
+ * the slots only after that step. */
+static bool
+knows_its_losses(const OrrLeases *leases, const OrrMember *member)
+{
+    return member->probe.had_same_slots &&
+           orr_slotmap_count(leases->context->slotmap, &member->shard->id) >=
+               member->shard->slot_count;
+}
+
+/* This voter does not know the grants of its last process, or of the previous holder of its
+ * vote. They matter for a shard whose slots have all been shared out. */
+static bool
+may_hold_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *member)
+{
+    const OrrContext *context = leases->context;
+    OrrTime unknown_until =
+        MAX(context->boot_ns + context->lease_length.longest_ns, leases->inherited_until);
+
+    return now_ns < member->probe.granted_until ||
+           (now_ns < unknown_until && orr_slotmap_version(context->slotmap) > 1 &&
+            orr_slotmap_count(context->slotmap, &member->shard->id) == 0);
+}
+
 /* True if the member may serve, by this voter's lease or vote, slots that its shard has lost.
  * A cache passes slots on without asking the next primary of their owner. That primary may have
- * been elected without news of a gift, or may have refuted its death behind a cut. Other shards
- * lose slots unasked only as failed ones, but the verdict can come before the lease ends. */
+ * been elected without news of a gift, or may have refuted its death behind a cut. */
 static bool
 may_serve_lost_slots(const OrrLeases *leases, OrrTime now_ns, const OrrMember *member)
 {
-    bool may_be_unasked = orr_replication_kind(leases->context->settings)->may_lose_data ||
-                          member->state == ORR_MEMBER_FAILED ||
-                          member->probe.suspicion != ORR_SUSPICION_NONE;
-
-    if (!may_be_unasked || member == leases->context->members->self ||
-        member->probe.had_same_slots || member->probe.granted_until <= now_ns ||
+    if (member == leases->context->members->self || !may_hold_grant(leases, now_ns, member) ||
+        knows_its_losses(leases, member) ||
         orr_detector_process_dead(leases->detector, member)) {
         return false;
     }
@@ -43,6 +62,9 @@ awaits_losers(OrrLeases *leases, OrrTime now_ns, const OrrMember *heir)
 {
     const OrrMembers *members = leases->context->members;
 
+    if (!orr_replication_kind(leases->context->settings)->may_lose_data) {
+        return false;
+    }
     for (size_t i = 0; i < members->count; i++) {
         if (members->list[i]->shard != heir->shard &&
             may_serve_lost_slots(leases, now_ns, members->list[i])) {
@@ -71,6 +93,29 @@ orr_accord_probe_losers(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
     leases->probes_losers = false;
 }
 
+/* A wiped voter may have agreed that another primary has slots of this owner. So it waits for
+ * the map of each, or for the end of their leases. */
+static bool
+may_have_lost_claim(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner)
+{
+    const OrrMembers *members = leases->context->members;
+
+    if (!orr_lease_is_newborn(leases->context, now_ns) ||
+        orr_imitates(leases->context->settings)) {
+        return false;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member != members->self && member->shard != owner->shard &&
+            orr_member_is_primary(member) && orr_member_counts(member) &&
+            !member->probe.had_same_slots && member->probe.refused_since == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
 orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                   const OrrPulse *pulse)
@@ -89,7 +134,7 @@ orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
         return false;
     }
     if (orr_id_is_none(&accord->giver)) {
-        return true;
+        return accord->giver_epoch == 0 || !may_have_lost_claim(leases, now_ns, owner);
     }
     giver = orr_members_shard(context->members, &accord->giver);
     return giver != NULL && giver->epoch <= accord->giver_epoch;
@@ -130,7 +175,7 @@ orr_accord_is_in_vote(const OrrLeases *leases, const OrrVote *vote)
 }
 
 void
-orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse)
+orr_accord_ask(const OrrLeases *leases, OrrTime now_ns, OrrPulse *pulse)
 {
     const OrrContext *context = leases->context;
 
@@ -141,7 +186,9 @@ orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse)
     pulse->accord.slots =
         orr_slotmap_shard_digest(context->slotmap, &context->members->self->shard->id);
     pulse->accord.giver = leases->giver;
-    pulse->accord.giver_epoch = leases->giver_epoch;
+    pulse->accord.giver_epoch = orr_id_is_none(&leases->giver)
+                                    ? leases->unknown && !orr_lease_is_newborn(context, now_ns)
+                                    : leases->giver_epoch;
 }
 
 void

@@ -29,6 +29,7 @@ move(EpochVote *self, State to)
 
     g_assert((allowed[self->state] >> to & 1u) != 0);
     self->state = to;
+    self->leases.is_candidate = to == ASKING;
     if (to == IDLE) {
         self->refusal = ORR_VOTE_GRANTED;
     }

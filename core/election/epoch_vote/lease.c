@@ -323,10 +323,11 @@ void
 orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse *pulse)
 {
     OrrProbe *probe = &peer->probe;
+    bool is_primary = (pulse->flags & ORR_PULSE_PRIMARY) != 0;
 
-    probe->is_replica = (pulse->flags & ORR_PULSE_PRIMARY) == 0;
+    probe->is_replica = !is_primary && (pulse->flags & ORR_PULSE_ELECTED) == 0;
     probe->may_have_won &= !probe->is_replica;
-    if (probe->is_replica && probe->granted_until != 0 && !orr_member_is_primary(peer) &&
+    if (!is_primary && probe->granted_until != 0 && !orr_member_is_primary(peer) &&
         pulse->shard_epoch >= peer->shard->epoch && pulse->shard_epoch >= probe->promised &&
         !ORR_NAIVE(leases->context->settings, NO_LEASE)) {
         probe->granted_until = 0;
@@ -600,8 +601,8 @@ orr_lease_drop(OrrLeases *leases, OrrTime asked_ns)
 
 /* In its first life and so soon, nobody has taken anything from it: that takes a timeout of
  * silence. But it learns of voters all the time. */
-static bool
-is_newborn(const OrrContext *context, OrrTime now_ns)
+bool
+orr_lease_is_newborn(const OrrContext *context, OrrTime now_ns)
 {
     return !context->rebooted && now_ns - context->boot_ns < context->settings->node_timeout_ns;
 }
@@ -629,7 +630,8 @@ note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
         leases->unknown = false;
         leases->cut_short_at = 0;
         leases->dropped_until = 0;
-    } else if (had_lease && !leases->unknown && !is_newborn(leases->context, now_ns)) {
+    } else if (had_lease && !leases->unknown &&
+               !orr_lease_is_newborn(leases->context, now_ns)) {
         orr_lease_renew(leases, now_ns);
         leases->unknown = true;
     }

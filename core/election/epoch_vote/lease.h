@@ -96,6 +96,7 @@
 typedef struct OrrLeases {
     OrrContext *context;
     bool has_taken_over; /* It became primary without an election. */
+    bool is_candidate;   /* It waits for votes. */
     OrrDetector *detector;
     OrrTime hurry_at;    /* when a primary without a lease asks again */
     OrrTime lease_until; /* as computed last */
@@ -198,7 +199,9 @@ bool orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *own
  * node's vote; or 0. */
 uint64_t orr_lease_rival_epoch(const OrrMember *owner);
 void orr_lease_note_rival(OrrLeases *leases, uint64_t epoch);
-void orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse);
+/* True in the first node timeout after a start with an empty disk. */
+bool orr_lease_is_newborn(const OrrContext *context, OrrTime now_ns);
+void orr_accord_ask(const OrrLeases *leases, OrrTime now_ns, OrrPulse *pulse);
 bool orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                        const OrrPulse *pulse);
 /* Clients wait for an accord, so the voter asks at once the members that hold it up. */

@@ -33,11 +33,22 @@ tick(void *owner, OrrTime now_ns, OrrEffects *out)
     g_assert(leases->elector_count == 0 || leases->electors != NULL);
 }
 
+/* A vote is a lease. A voter that may not know its earlier votes needs this flag (lease.c). */
+static void
+tell_candidacy(const OrrLeases *leases, OrrPulse *pulse)
+{
+    if ((leases->is_candidate || leases->context->claiming) &&
+        !orr_member_is_primary(leases->context->members->self)) {
+        pulse->flags |= ORR_PULSE_ELECTED;
+    }
+}
+
 static bool
 request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
 {
     const OrrLeases *leases = owner;
 
+    tell_candidacy(leases, probe);
     if (!orr_member_is_primary(leases->context->members->self) || !orr_lease_may_ask(leases)) {
         return false;
     }
@@ -47,7 +58,7 @@ request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
     }
     probe->reserves_epoch =
         leases->context->reserved_epoch > leases->context->members->self->shard->epoch;
-    orr_accord_ask(leases, probe);
+    orr_accord_ask(leases, now_ns, probe);
     /* the voter may not know yet that this node is primary */
     return leases->lease_until <= now_ns || peer->probe.sent == 0;
 }
@@ -57,6 +68,7 @@ grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPu
 {
     OrrLeases *leases = owner;
 
+    tell_candidacy(leases, answer);
     if ((probe->flags & ORR_PULSE_LEASE) != 0 &&
         orr_lease_may_grant(leases, now_ns, peer, probe)) {
         OrrTime until = now_ns + orr_lease_length_asked(leases->context, probe->lease_ms);

@@ -286,7 +286,8 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 /* earlier voters may not know yet that the sender is a voter */
 #define ORR_PULSE_NEW_VOTER 4u
 #define ORR_PULSE_FOUNDING 8u /* the sender is alone, or was until recently: context.h */
-/* With LEASE: the voters that elected the sender may have lost their votes since. */
+/* With LEASE: the voters that elected the sender may have lost their votes since.
+ * Without PRIMARY: the sender is a candidate, and may already have enough votes. */
 #define ORR_PULSE_ELECTED 16u
 #define ORR_PULSE_BLANK 32u       /* the sender knows no slot with an owner */
 #define ORR_PULSE_NO_FAILOVER 64u /* the sender never starts an election by itself */
@@ -309,7 +310,8 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 typedef struct OrrAccord {
     uint64_t slots; /* digest of the slots of its shard: orr_slotmap_shard_digest() */
     OrrId giver;    /* the shard that owned some of them before, or none */
-    /* the epoch of that shard when it gave them away */
+    /* This was the epoch of that shard when it gave them away. Without a giver, 1 says that the
+     * sender has run long enough to have lost slots. */
     uint64_t giver_epoch;
 } OrrAccord;
 

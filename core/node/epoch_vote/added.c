@@ -1,4 +1,5 @@
-/* added.c - slots without an owner that a primary adds to its shard, as by CLUSTER ADDSLOTS.
+/* added.c - slots that a primary adds to its shard without the consent of an owner, as by
+ * CLUSTER ADDSLOTS, or by SETSLOT NODE from a failed shard.
  *
  * No previous owner orders such claims, so two primaries may add one slot at the same time. A
  * primary therefore serves an added slot only when every other primary and voter has reported
@@ -10,11 +11,12 @@
  *
  * Under lww all members accept writes without a lease. So each waits for all members of the
  * other shards, and without a limit: a dead one may start again behind a cut. That holds under
- * raft, too, and also for a slot that SETSLOT NODE takes from a failed shard.
+ * raft, too.
  *
  * The hold is stored, so it outlasts a restart. The other members of the shard cannot tell an
  * added slot from one that has moved. So they hold all that it gains, until their primary
  * reports that it serves these slots. A successor that has no such report waits by itself. */
+#include "base/like.h"
 #include "election/kinds.h"
 #include "node/epoch_vote/kind.h"
 #include "node/moves/ranges/range.h"
@@ -30,12 +32,23 @@ restart_wait(OrrNode *node)
                                         orr_heartbeat_ns(&node->context);
 }
 
+/* A process that starts after a majority has the claim hears of it before it gets a lease. An
+ * earlier refusal of its host proves nothing. */
+static bool
+was_dead_after_claim(const OrrNode *node, const OrrMember *member)
+{
+    OrrTime stored_at = orr_vote_state(node)->added_stored_at;
+
+    return member->state == ORR_MEMBER_FAILED &&
+           orr_detector_process_dead(node->detector, member) && stored_at != 0 &&
+           member->probe.refused_last > stored_at;
+}
+
 static bool
 may_be_rival(const OrrNode *node, const OrrMember *member)
 {
     bool merges = node->era.kind->merges || orr_member_may_merge(member);
-    bool is_gone = !merges && member->state == ORR_MEMBER_FAILED &&
-                   orr_detector_process_dead(node->detector, member);
+    bool is_gone = !merges && was_dead_after_claim(node, member);
     bool may_serve =
         member->shard != orr_node_self(node)->shard &&
         (orr_member_is_primary(member) || (merges && member->role != ORR_ROLE_WITNESS));
@@ -87,11 +100,18 @@ has_dead_lww_member(const OrrNode *node, const OrrId *shard_id)
     return false;
 }
 
-/* A dead owner may itself have taken the slot from an lww shard, and still have held it. */
+/* An owner that seems dead here may have a lease: its old one, or a new one from voters that
+ * have heard it since. It may also have taken the slot from an lww shard, and still hold it. */
 static bool
-may_be_held_by(const OrrNode *node, const OrrId *owner)
+may_be_held_by(const OrrNode *node, uint16_t slot, const OrrId *owner)
 {
-    return orr_node_shard_is_dead(node, owner) && orr_added_meets_lww(node);
+    /* The voters guard the slots that a cache shares out by itself (heirs.c). */
+    bool is_inherited = orr_node_may_lose_data(node) && node->transit.of_slot(node, slot) == 0;
+
+    return orr_node_shard_is_dead(node, owner) &&
+           (orr_added_meets_lww(node) ||
+            (node->coordinator->decides_alone(node) && !is_inherited &&
+             !orr_imitates(&node->config.settings)));
 }
 
 static bool
@@ -126,7 +146,7 @@ may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_dou
         return orr_ranges_of_slot(node, slot) == NULL;
     }
     return orr_id_is_none(owner) || is_doubtful || has_dead_lww_member(node, owner) ||
-           may_be_held_by(node, owner);
+           may_be_held_by(node, slot, owner);
 }
 
 static void
@@ -135,6 +155,7 @@ note_change(OrrNode *node)
     node->context.holds_slots = node->slots.added.count > 0;
     orr_persist_added(node->persist, &node->slots.added);
     orr_vote_state(node)->skipped_at = 0;
+    orr_vote_state(node)->added_stored_at = 0;
     restart_wait(node);
 }
 
@@ -291,8 +312,8 @@ outbid_silent_rivals(OrrNode *node, OrrEffects *out)
     return true;
 }
 
-/* A dead owner may have added its slots again behind a cut. The accord of the voters protects
- * the new owner against two servers, so it needs no hold, but it must win later, too. */
+/* A dead owner may have added its slots again behind a cut. The new claim must win against
+ * that one, too. */
 bool
 orr_added_outbid_dead(OrrNode *node, const OrrSlotsRecord *claims, size_t count)
 {
@@ -335,6 +356,19 @@ is_stored_by_majority(const OrrNode *node)
            orr_members_agree(node->context.members, has_confirmed, NULL);
 }
 
+static void
+probe_dead_rivals(OrrNode *node, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (orr_detector_process_dead(node->detector, members->list[i]) &&
+            may_be_rival(node, members->list[i])) {
+            orr_detector_probe(node->detector, node->now.mono_ns, members->list[i], out);
+        }
+    }
+}
+
 void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
@@ -349,6 +383,10 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     if (orr_added_meets_lww(node) || (!has_lease && !orr_fence_is_short(node->role.fence)) ||
         !is_stored_by_majority(node)) {
         restart_wait(node);
+    }
+    if (orr_vote_state(node)->added_stored_at == 0 && is_stored_by_majority(node)) {
+        orr_vote_state(node)->added_stored_at = node->now.mono_ns;
+        probe_dead_rivals(node, out);
     }
     has_waited = (knows_members && !has_rival(node) && !must_outbid_later(node)) ||
                  is_served_by_primary(node) ||

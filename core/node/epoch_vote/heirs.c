@@ -166,6 +166,19 @@ orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
     }
 }
 
+/* The last process or primary may still have waited for the accord. A lease does not replace
+ * it, because this node's own vote counts there without a check. */
+void
+orr_node_resume_heritage(OrrNode *node)
+{
+    if (orr_node_has_heirs(node) && orr_node_is_primary(node) &&
+        node->coordinator->decides_alone(node) &&
+        orr_slotmap_version(node->context.slotmap) > 1) {
+        node->slots.heritage_version = 2; /* Slots that have never moved have version 1. */
+        ask_voters(node);
+    }
+}
+
 /* Voters that do not agree do not renew the lease either: so for half of the time they are not
  * asked to. */
 void

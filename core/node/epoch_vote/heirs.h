@@ -21,6 +21,8 @@ void orr_node_note_dead_shards(OrrNode *node);
 void orr_node_heirs_time(OrrNode *node, OrrEffects *out);
 /* A claim gives slots of another shard to this one. */
 void orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim);
+/* This node has started as a primary, or has become one. */
+void orr_node_resume_heritage(OrrNode *node);
 /* At the end of each step: looks whether the voters agree. */
 void orr_node_settle_heritage(OrrNode *node);
 /* True if the others share out the slots of a dead shard. */

@@ -43,6 +43,7 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
         break;
     case ORR_NOTICE_REIGN:
         orr_given_reset(node);
+        orr_node_resume_heritage(node);
         break;
     case ORR_NOTICE_OPEN_SLOTS:
         orr_given_settle(node, out);

@@ -57,8 +57,9 @@ typedef struct OrrVoteState {
     OrrBump bump;
     OrrAccordRequest accord;
     OrrHeirs heirs;
-    OrrTime added_until; /* added.c: the end of the wait for rivals */
-    OrrTime skipped_at;  /* added.c: when this primary skipped the epochs of rivals; or 0 */
+    OrrTime added_until;     /* added.c: the end of the wait for rivals */
+    OrrTime added_stored_at; /* A majority of the voters has had the claim since then; or 0. */
+    OrrTime skipped_at;      /* added.c: when this primary skipped the epochs of rivals; or 0 */
 
     OrrTime
         merging_members_at; /* merging_members.c looks at the members again after this time. */
