@@ -272,6 +272,13 @@ on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
 }
 
+static bool
+is_void(const LwwMember *member, const LwwWrite *write, const OrrStamp *now)
+{
+    return write != NULL && write->dropped && write->writer == member &&
+           sim_lww_order_stamps(&write->stamp, now) > 0 && !has_reached_others(member, write);
+}
+
 /* In a new incarnation a running member may go back to the right time. Its refused stamps are
  * void then, also those of writes and expiries that it has dropped before another member had
  * them. */
@@ -289,11 +296,11 @@ follow_incarnation(LwwMember *member)
     for (guint i = 0; i < items->len; i++) {
         LwwItem *item = g_ptr_array_index(items, i);
         LwwCopy *copy = item->shard == member->shard ? sim_lww_copy(item, member) : NULL;
-        const LwwWrite *held = copy != NULL ? copy->held : NULL;
 
-        if (held != NULL && held->dropped && held->writer == member &&
-            sim_lww_order_stamps(&held->stamp, &now) > 0 && !has_reached_others(member, held)) {
+        if (copy != NULL && is_void(member, copy->held, &now)) {
             copy->held = copy->latest = NULL;
+        } else if (copy != NULL && is_void(member, copy->latest, &now)) {
+            copy->latest = copy->held;
         }
         if (copy != NULL && orr_id_equal(&copy->expiry.stamp.node, &now.node) &&
             sim_lww_order_stamps(&copy->expiry.stamp, &now) > 0) {
