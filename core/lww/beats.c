@@ -272,7 +272,7 @@ advance(OrrLww *self)
             self->some_absent = true;
             self->absent_ms = self->now.wall_ms;
             peer->was_absent = true;
-            self->dropped.parted = peer->heard_mark;
+            self->dropped.parted = MAX(self->dropped.parted, peer->heard_mark);
         }
     }
     orr_marks_meet(everywhere, self->stable);

@@ -59,12 +59,14 @@ last_dropped(const OrrLww *self, const OrrLwwName *name)
 void
 orr_lww_note_outdated(OrrLww *self, Peer *peer, bool is_outdated)
 {
-    peer->heard_mark = orr_mark_of(&self->clock.last);
     self->dropped.was_missed |= is_outdated;
     if (is_outdated) {
         peer->has_late_writes |= !orr_lww_has_earlier(self, peer->seen, &peer->id, UINT64_MAX);
     } else if (peer->has_late_writes) {
         peer->has_late_writes = !orr_marks_cover(peer->confirmed, self->floor);
+    }
+    if (!is_outdated && !peer->has_late_writes) {
+        peer->heard_mark = orr_mark_of(&self->clock.last);
     }
 }
 
@@ -85,6 +87,8 @@ orr_lww_note_dropped(OrrLww *self, const Item *item)
     if (self->dropped.table == NULL) {
         self->dropped.table = g_new0(Mark, 1u << TABLE_BITS);
     }
+    /* A peer may also have missed a delete from before its last heartbeat. */
+    mark = MAX(mark, self->dropped.parted + 1);
     raise_in_table(self, orr_lww_hash(self, &item->name), mark);
     if (item->name.is_field) {
         raise_in_table(self, ~hash_of_key(self, &item->name), mark);
@@ -111,7 +115,7 @@ is_late(const OrrLww *self, const OrrStamp *stamp, Mark deleted, bool finds_noth
 {
     const Peer *writer = orr_lww_find_peer(self, &stamp->node);
     bool has_missed = finds_nothing && writer != NULL && writer->has_late_writes &&
-                      self->dropped.parted < deleted;
+                      writer->heard_mark < deleted;
 
     return (has_missed || orr_mark_of(stamp) <= deleted) &&
            !orr_marks_have(self->seen, stamp) &&

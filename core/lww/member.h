@@ -110,7 +110,7 @@ typedef struct Peer {
     /* It may have made its operations up to here while it lacked a delete that is dropped here.
      * So their values are out of date, and a comparison replaces them. */
     Mark stale_until;
-    Mark heard_mark;      /* This member's hybrid clock stood here at its last heartbeat. */
+    Mark heard_mark;      /* Our hybrid clock stood here when it last missed no delete; or 0. */
     bool has_late_writes; /* It has lacked the floor, and had writes that are not here yet. */
     bool was_absent;      /* `stable` has once left it out */
     /* Both have seen the same operations, and yet their digests differ by this much. */
@@ -281,7 +281,7 @@ struct OrrLww {
     struct {
         Mark until;  /* Any item may have had a delete up to this mark. */
         Mark *table; /* It has the later ones, by the hashes of their items; or NULL. */
-        Mark parted; /* The last peer that was left out fell silent then; 0: unknown. */
+        Mark parted; /* No peer that was left out had a later `heard_mark`. */
         bool has_removed_peer;
         bool was_missed; /* Some peer has lacked an operation of the floor. */
     } dropped;

@@ -270,6 +270,43 @@ test_a_restart_keeps_that_late_writes_are_due(void)
     }
 }
 
+/* The late member is absent again before its writes have arrived. They are still listed. */
+static void
+test_a_second_absence_hides_no_late_write(void)
+{
+    Rig rig;
+
+    miss_deletes(&rig);
+    rig.cut[LATE][0] = false;
+    rig_run(&rig, 2 * S);
+    rig_cut(&rig, LATE, true);
+    rig_run(&rig, 8 * S);
+    bring_back(&rig);
+
+    T_TRUE(is_listed(&rig, 0, "deleted first", "new"));
+    T_TRUE(!is_listed(&rig, 0, "never deleted", "new"));
+    rig_clear(&rig);
+}
+
+/* A member misses a delete while its own heartbeats still arrive, and then falls silent. */
+static void
+test_a_delete_before_the_last_heartbeat_counts(void)
+{
+    Rig rig;
+
+    begin(&rig, 3, BY_REBUILD, 1);
+    rig.cut[0][LATE] = rig.cut[1][LATE] = true;
+    rig_set(&rig, 0, "session", NULL);
+    rig_run(&rig, 2 * S);
+    rig_cut(&rig, LATE, true);
+    rig_set(&rig, LATE, "session", "new");
+    rig_run(&rig, 12 * S);
+    bring_back(&rig);
+
+    T_TRUE(is_listed(&rig, 0, "session", "new"));
+    rig_clear(&rig);
+}
+
 /* One member has dropped an expired key, and all clocks go back to before its deadline. The
  * members become equal again, also if they never compare in the background. */
 static void
@@ -471,6 +508,8 @@ static const Test TESTS[] = {
     TEST(test_pending_deletes_are_unshared),
     TEST(test_a_restart_keeps_which_peer_is_absent),
     TEST(test_a_restart_keeps_that_late_writes_are_due),
+    TEST(test_a_second_absence_hides_no_late_write),
+    TEST(test_a_delete_before_the_last_heartbeat_counts),
     TEST(test_clocks_go_back_behind_a_dropped_key),
     TEST(test_a_delete_of_another_type_is_listed),
     TEST(test_a_late_expiry_spares_a_new_hash),
