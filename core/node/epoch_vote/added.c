@@ -17,6 +17,7 @@
  * added slot from one that has moved. So they hold all that it gains, until their primary
  * reports that it serves these slots. A successor that has no such report waits by itself. */
 #include "base/like.h"
+#include "election/epoch_vote/lease.h"
 #include "election/kinds.h"
 #include "node/epoch_vote/kind.h"
 #include "node/moves/ranges/range.h"
@@ -271,18 +272,53 @@ claims_to_repeat(const OrrNode *node)
     return claims;
 }
 
+/* Clients wait for the next answers of the voters, and for a refusal of each dead rival. */
+static void
+probe_awaited(OrrNode *node, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count && orr_node_is_primary(node); i++) {
+        OrrMember *member = members->list[i];
+
+        if (member != members->self && (orr_members_is_voter(members, member) ||
+                                        orr_detector_process_dead(node->detector, member))) {
+            orr_detector_probe(node->detector, node->now.mono_ns, member, out);
+        }
+    }
+}
+
+static bool
+has_just_probed(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->list[i]->probe.sent == node->now.mono_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns true once a majority has renewed the lease after the skip. Probes carry the epoch, so
  * a successor is elected in a later one. */
 static bool
-skip_epochs(OrrNode *node)
+skip_epochs(OrrNode *node, OrrEffects *out)
 {
     OrrVoteState *state = orr_vote_state(node);
+    OrrTime length_ns = node->context.lease_length.own_ns;
 
     if (state->skipped_at == 0) {
+        if (has_just_probed(node)) {
+            return false; /* A grant for that probe would seem to follow the skip. */
+        }
         state->skipped_at = node->now.mono_ns;
         node->context.current_epoch += RIVAL_EPOCHS;
+        probe_awaited(node, out);
     }
-    return node->role.lease_until >= state->skipped_at + node->context.lease_length.own_ns;
+    return node->role.lease_until >=
+           state->skipped_at + length_ns - length_ns / ORR_LEASE_MARGIN;
 }
 
 /* A silent member may have added the same slots, and may return with that claim at any time. So
@@ -302,7 +338,7 @@ outbid_silent_rivals(OrrNode *node, OrrEffects *out)
     claims = claims_to_repeat(node);
     /* The map is frozen under another election while the members try to found a log. */
     if (claims->len > 0 &&
-        (node->election->kind != &orr_election_epoch_vote || !skip_epochs(node))) {
+        (node->election->kind != &orr_election_epoch_vote || !skip_epochs(node, out))) {
         return false;
     }
     if (claims->len > 0) {
@@ -356,19 +392,6 @@ is_stored_by_majority(const OrrNode *node)
            orr_members_agree(node->context.members, has_confirmed, NULL);
 }
 
-static void
-probe_dead_rivals(OrrNode *node, OrrEffects *out)
-{
-    const OrrMembers *members = node->context.members;
-
-    for (size_t i = 0; i < members->count; i++) {
-        if (orr_detector_process_dead(node->detector, members->list[i]) &&
-            may_be_rival(node, members->list[i])) {
-            orr_detector_probe(node->detector, node->now.mono_ns, members->list[i], out);
-        }
-    }
-}
-
 void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
@@ -386,7 +409,7 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     }
     if (orr_vote_state(node)->added_stored_at == 0 && is_stored_by_majority(node)) {
         orr_vote_state(node)->added_stored_at = node->now.mono_ns;
-        probe_dead_rivals(node, out);
+        probe_awaited(node, out);
     }
     has_waited = (knows_members && !has_rival(node) && !must_outbid_later(node)) ||
                  is_served_by_primary(node) ||

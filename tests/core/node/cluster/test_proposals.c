@@ -247,6 +247,8 @@ test_a_transaction_gives_no_slot_in_secret(void)
     static const char GIVE[] = "MULTI\r\nCLUSTER SETSLOT " SLOT " NODE @1\r\nEXEC";
     Box *box = rig();
 
+    T_TRUE(strstr(order(box, SOURCE, GIVE), "*1\r\n-TRYAGAIN The target") != NULL);
+    box_run(box, SECOND);
     T_TRUE(strstr(order(box, SOURCE, GIVE), "*1\r\n-TRYAGAIN The replicas") != NULL);
     box_run(box, SECOND);
     T_EQ(box_owner(box, SLOT_NUMBER), SOURCE);

@@ -361,6 +361,8 @@ test_an_unexpected_gift_waits_for_the_voters(void)
 {
     Box *box = rig();
 
+    T_STR_EQ(setslot(box, SOURCE, "MIGRATING", TARGET), "+OK\r\n");
+    box_run(box, ORR_NS_PER_S);
     box_cut(box, TARGET, SOURCE, false);
     box_cut(box, TARGET, OTHER, true);
     T_STR_EQ(setslot(box, SOURCE, "NODE", TARGET), "+OK\r\n");
@@ -516,7 +518,9 @@ test_what_is_dropped_with_a_slot_is_listed(void)
     box_cut(box, SOURCE, OTHER, true);
     box_run(box, 12 * ORR_NS_PER_S);
     T_STR_EQ(setslot(box, TARGET, "NODE", TARGET), "+OK\r\n");
-    T_EQ(box_owner(box, SLOT_NUMBER), TARGET);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_TRUE(box_owner(box, SLOT_NUMBER) < 0); /* The silent owner may have a new lease. */
+    wait_for_owner(box, TARGET);
     T_EQ(box_trace_count(box, "write-dropped"), 0);
     box_heal(box);
     box_run(box, 5 * ORR_NS_PER_S);
@@ -560,7 +564,7 @@ test_a_newcomer_takes_the_slot_of_somebody_forgotten(void)
     box_run(box, 8 * ORR_NS_PER_S);
 
     T_STR_EQ(setslot(box, NEWCOMER, "NODE", NEWCOMER), "+OK\r\n");
-    T_EQ(box_owner(box, SLOT_NUMBER), NEWCOMER);
+    wait_for_owner(box, NEWCOMER);
     box_free(box);
 }
 
