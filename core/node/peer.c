@@ -5,6 +5,7 @@
 #include "node/clients/forward.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/quiesce.h"
+#include "node/cluster/new_disk.h"
 #include "node/cluster/other_settings.h"
 #include "node/cluster/stranded.h"
 #include "node/data/copies.h"
@@ -430,6 +431,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     if (node->role.forgotten && message->type == ORR_MESSAGE_PONG && is_ban_over(node, peer)) {
         orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
     }
+    orr_new_disk_on_pulse(node, peer, pulse);
     hear_epoch(node, peer, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
     orr_node_note_answer(node, from, message);

@@ -28,6 +28,7 @@ static const char *const LASTING_REASONS[] = {
 /* These waits end when a member that is down returns or is forgotten. */
 static const char *const REASONS_OF_ABSENCE[] = {
     "another primary claims the same epoch",
+    "its directory is new, and too few voters have answered",
     "the cluster has no Raft log yet",
     "it has not joined the Raft log yet",
     NULL,

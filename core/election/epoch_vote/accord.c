@@ -93,29 +93,6 @@ orr_accord_probe_losers(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
     leases->probes_losers = false;
 }
 
-/* A wiped voter may have agreed that another primary has slots of this owner. So it waits for
- * the map of each, or for the end of their leases. */
-static bool
-may_have_lost_claim(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner)
-{
-    const OrrMembers *members = leases->context->members;
-
-    if (!orr_lease_is_newborn(leases->context, now_ns) ||
-        orr_imitates(leases->context->settings)) {
-        return false;
-    }
-    for (size_t i = 0; i < members->count; i++) {
-        const OrrMember *member = members->list[i];
-
-        if (member != members->self && member->shard != owner->shard &&
-            orr_member_is_primary(member) && orr_member_counts(member) &&
-            !member->probe.had_same_slots && member->probe.refused_since == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool
 orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                   const OrrPulse *pulse)
@@ -134,7 +111,7 @@ orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
         return false;
     }
     if (orr_id_is_none(&accord->giver)) {
-        return accord->giver_epoch == 0 || !may_have_lost_claim(leases, now_ns, owner);
+        return true;
     }
     giver = orr_members_shard(context->members, &accord->giver);
     return giver != NULL && giver->epoch <= accord->giver_epoch;
@@ -175,7 +152,7 @@ orr_accord_is_in_vote(const OrrLeases *leases, const OrrVote *vote)
 }
 
 void
-orr_accord_ask(const OrrLeases *leases, OrrTime now_ns, OrrPulse *pulse)
+orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse)
 {
     const OrrContext *context = leases->context;
 
@@ -186,9 +163,7 @@ orr_accord_ask(const OrrLeases *leases, OrrTime now_ns, OrrPulse *pulse)
     pulse->accord.slots =
         orr_slotmap_shard_digest(context->slotmap, &context->members->self->shard->id);
     pulse->accord.giver = leases->giver;
-    pulse->accord.giver_epoch = orr_id_is_none(&leases->giver)
-                                    ? leases->unknown && !orr_lease_is_newborn(context, now_ns)
-                                    : leases->giver_epoch;
+    pulse->accord.giver_epoch = leases->giver_epoch;
 }
 
 void

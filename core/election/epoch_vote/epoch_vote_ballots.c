@@ -64,6 +64,14 @@ has_old_votes(const EpochVote *self, OrrTime now_ns)
     return votes >= (members->seat_count + 1) / 2;
 }
 
+/* Removed voters may have granted the old primary's lease. So the candidate needs half of the
+ * votes that there were with them. */
+static bool
+outweighs_removed(const EpochVote *self)
+{
+    return 2 * orr_epoch_vote_count(self, BALLOT_GRANTED) >= self->base.context->voters_peak;
+}
+
 /* "Changes of voters" in election/epoch_vote/lease.h. */
 bool
 orr_epoch_vote_will_last(const EpochVote *self, OrrTime now_ns)
@@ -71,7 +79,7 @@ orr_epoch_vote_will_last(const EpochVote *self, OrrTime now_ns)
     const OrrMembers *members = self->base.context->members;
 
     return (self->flags & ORR_VOTE_CONSENT) != 0 ||
-           (has_old_votes(self, now_ns) &&
+           (has_old_votes(self, now_ns) && outweighs_removed(self) &&
             (orr_members_is_settled(members) || orr_members_agree(members, has_granted, self)));
 }
 

@@ -22,7 +22,8 @@ orr_epoch_vote_primary_failed(const OrrMembers *members, const OrrShard *shard)
 static bool
 has_just_booted(const OrrContext *context, OrrTime now_ns)
 {
-    return context->rebooted && now_ns - context->boot_ns < context->lease_length.longest_ns &&
+    return (context->rebooted || context->may_be_wiped) &&
+           now_ns - context->boot_ns < context->lease_length.longest_ns &&
            !ORR_NAIVE(context->settings, NO_LEASE);
 }
 
@@ -41,7 +42,8 @@ orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMemb
         return ORR_VOTE_DENIED_LEASE;
     }
     /* A node that may have lost its disk does not know in which epochs it has voted. */
-    return context->knows_minority || (!agreed && has_just_booted(context, now_ns))
+    return context->knows_minority || context->is_recovering ||
+                   (!agreed && has_just_booted(context, now_ns))
                ? ORR_VOTE_DENIED_JUST_BOOTED
                : ORR_VOTE_GRANTED;
 }

@@ -139,8 +139,8 @@ orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
 
     bool elected = (pulse->flags & ORR_PULSE_ELECTED) != 0;
 
-    if (!orr_accord_agrees(leases, now_ns, owner, pulse) || !orr_lease_settled(leases) ||
-        !has_stored_claim(leases, owner->shard, pulse)) {
+    if (leases->context->is_recovering || !orr_accord_agrees(leases, now_ns, owner, pulse) ||
+        !orr_lease_settled(leases) || !has_stored_claim(leases, owner->shard, pulse)) {
         return false;
     }
     if (!(orr_members_is_voter(members, members->self) || elected ||
@@ -601,8 +601,8 @@ orr_lease_drop(OrrLeases *leases, OrrTime asked_ns)
 
 /* In its first life and so soon, nobody has taken anything from it: that takes a timeout of
  * silence. But it learns of voters all the time. */
-bool
-orr_lease_is_newborn(const OrrContext *context, OrrTime now_ns)
+static bool
+is_newborn(const OrrContext *context, OrrTime now_ns)
 {
     return !context->rebooted && now_ns - context->boot_ns < context->settings->node_timeout_ns;
 }
@@ -630,8 +630,7 @@ note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
         leases->unknown = false;
         leases->cut_short_at = 0;
         leases->dropped_until = 0;
-    } else if (had_lease && !leases->unknown &&
-               !orr_lease_is_newborn(leases->context, now_ns)) {
+    } else if (had_lease && !leases->unknown && !is_newborn(leases->context, now_ns)) {
         orr_lease_renew(leases, now_ns);
         leases->unknown = true;
     }

@@ -40,7 +40,8 @@
  *               minority were told to forget the others, it would be a majority. So until a
  *               majority of the previous voters knows of the change, a majority of the
  *               previous voters is needed in addition to a majority of the present ones
- *               (members_voters.c).
+ *               (members_voters.c). For another N a candidate needs half of the votes that
+ * there were before, because a second removal may follow at once.
  *
  * Accord: agreement on slots. A lease is for a shard and does not name its slots. But slots
  * move between shards, and a replica that is elected by voters that have not heard of a move
@@ -199,9 +200,7 @@ bool orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *own
  * node's vote; or 0. */
 uint64_t orr_lease_rival_epoch(const OrrMember *owner);
 void orr_lease_note_rival(OrrLeases *leases, uint64_t epoch);
-/* True in the first node timeout after a start with an empty disk. */
-bool orr_lease_is_newborn(const OrrContext *context, OrrTime now_ns);
-void orr_accord_ask(const OrrLeases *leases, OrrTime now_ns, OrrPulse *pulse);
+void orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse);
 bool orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                        const OrrPulse *pulse);
 /* Clients wait for an accord, so the voter asks at once the members that hold it up. */

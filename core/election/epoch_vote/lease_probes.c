@@ -58,7 +58,7 @@ request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
     }
     probe->reserves_epoch =
         leases->context->reserved_epoch > leases->context->members->self->shard->epoch;
-    orr_accord_ask(leases, now_ns, probe);
+    orr_accord_ask(leases, probe);
     /* the voter may not know yet that this node is primary */
     return leases->lease_until <= now_ns || peer->probe.sent == 0;
 }

@@ -310,8 +310,7 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 typedef struct OrrAccord {
     uint64_t slots; /* digest of the slots of its shard: orr_slotmap_shard_digest() */
     OrrId giver;    /* the shard that owned some of them before, or none */
-    /* This was the epoch of that shard when it gave them away. Without a giver, 1 says that the
-     * sender has run long enough to have lost slots. */
+    /* the epoch of that shard when it gave them away */
     uint64_t giver_epoch;
 } OrrAccord;
 

@@ -93,6 +93,10 @@ typedef struct OrrContext {
     bool has_unsaved_slots;     /* Its disk lacks that slots were taken from their owner. */
     bool awaits_fuller_replica; /* It is empty, and another replica may have the data. */
     bool moves_keys;            /* Its shard may hold keys of a move that has not ended. */
+    bool may_be_wiped;          /* It has met a running cluster with a new disk. */
+    bool is_recovering; /* It may be wiped, and has heard too few voters to use its vote. */
+    /* Leases that still stand may come from this many voters, removed ones included. */
+    uint32_t voters_peak;
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -5,6 +5,7 @@ core_sources += files(
   'handover.c',
   'leave.c',
   'meet.c',
+  'new_disk.c',
   'other_settings.c',
   'relief.c',
   'role.c',

@@ -10,6 +10,7 @@
 #include "membership/staleness.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/cluster/new_disk.h"
 #include "node/cluster/other_settings.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
@@ -189,6 +190,8 @@ bool
 orr_node_knows_minority(const OrrNode *node)
 {
     return orr_node_awaits_seeds(node) ||
+           (node->context.is_recovering &&
+            orr_members_is_voter(node->context.members, orr_node_self(node))) ||
            ((may_be_replaced(node) || is_new_replica(node)) &&
             orr_slotmap_uncovered(node->context.slotmap) >= ORR_SLOT_COUNT / 2 &&
             (node->meets.all_met_at == ORR_NOT_MET || lacks_slots_of_member(node)));
@@ -340,8 +343,10 @@ static OrrFence
 look_at_fence(OrrNode *node)
 {
     OrrTime now_ns = node->now.mono_ns;
-    OrrFence fence = fence_at(node, now_ns);
+    OrrFence fence;
 
+    orr_new_disk_settle(node);
+    fence = fence_at(node, now_ns);
     if (fence == ORR_FENCE_NO_LEASE && node->role.fence == ORR_FENCE_NONE &&
         node->role.serves_until > now_ns && !orr_imitates(&node->config.settings)) {
         node->role.renewing_until = now_ns + 2 * orr_heartbeat_ns(&node->context);
@@ -457,6 +462,10 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
     if (orr_node_awaits_seeds(node) && node->role.fence == ORR_FENCE_BOOTING &&
         fuller_mate(node) == NULL) {
         return "its directory is new, and a seed has not answered";
+    }
+    if (orr_new_disk_awaited(node) != NULL) {
+        *awaited = orr_new_disk_awaited(node);
+        return "its directory is new, and too few voters have answered";
     }
     if (orr_node_is_changing_voters(node) && orr_node_unaware_successor(node) != NULL) {
         *awaited = orr_node_unaware_successor(node);

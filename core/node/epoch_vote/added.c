@@ -61,13 +61,24 @@ may_be_rival(const OrrNode *node, const OrrMember *member)
            !is_gone;
 }
 
+/* A primary that is forgotten behind a cut serves until its lease ends. */
+static bool
+may_serve_forgotten(const OrrNode *node, const OrrMember *member)
+{
+    return member->state == ORR_MEMBER_FORGOTTEN && member->probe.refused_since == 0 &&
+           orr_id_equal(&member->shard->primary, &member->id) &&
+           node->coordinator->decides_alone(node) &&
+           node->context.voters_peak > orr_members_voters(node->context.members);
+}
+
 static bool
 has_rival(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
     for (size_t i = 0; i < members->count; i++) {
-        if (may_be_rival(node, members->list[i])) {
+        if (may_be_rival(node, members->list[i]) ||
+            may_serve_forgotten(node, members->list[i])) {
             return true;
         }
     }

@@ -202,7 +202,8 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
         members->voters_change++;
     }
     counts = (more || fewer) && voters > 0 &&
-             !(voters == 1 && orr_node_is_part_of_more(node)) && !orr_node_knows_minority(node);
+             !(voters == 1 && orr_node_is_part_of_more(node)) &&
+             !orr_node_knows_minority(node) && !node->context.is_recovering;
     if (counts || is_new != bonds_of(node)->new_voter_saved) {
         node->saved.voters = counts ? voters : node->saved.voters;
         bonds_of(node)->new_voter_saved = is_new;

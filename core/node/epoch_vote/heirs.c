@@ -219,6 +219,16 @@ orr_node_settle_heritage(OrrNode *node)
 
 /* Speaking for the dead */
 
+/* A forgotten primary may have its lease from voters that no longer take part in an accord. */
+static bool
+may_serve_forgotten(const OrrNode *node, const OrrShard *shard)
+{
+    const OrrMembers *members = node->context.members;
+
+    return orr_members_primary_of(members, shard) == NULL &&
+           node->context.voters_peak > orr_members_voters(members);
+}
+
 static void
 share_out_dead(OrrNode *node, OrrEffects *out)
 {
@@ -229,6 +239,7 @@ share_out_dead(OrrNode *node, OrrEffects *out)
         const OrrShard *shard = members->shards[i];
 
         if (is_dead(node, shard) && shard->dead_since != 0 &&
+            !may_serve_forgotten(node, shard) &&
             due_at(node, shard) + delay <= node->now.mono_ns &&
             orr_node_share_out(node, shard, out)) {
             orr_node_trace(node, ORR_TRACE_NOTE, &shard->primary,

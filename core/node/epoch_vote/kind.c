@@ -29,6 +29,21 @@ reset(OrrNode *node)
 }
 
 static void
+follow_voters_peak(OrrNode *node)
+{
+    OrrVoteState *state = orr_vote_state(node);
+    OrrContext *context = &node->context;
+    uint32_t count = orr_members_electors(context->members);
+
+    if (count < state->elector_count) {
+        state->peak_until = node->now.mono_ns + context->lease_length.longest_ns;
+    }
+    state->elector_count = count;
+    context->voters_peak =
+        node->now.mono_ns < state->peak_until ? MAX(context->voters_peak, count) : count;
+}
+
+static void
 notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
 {
     switch (what) {
@@ -36,6 +51,7 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
         orr_node_note_dead_shards(node);
         break;
     case ORR_NOTICE_FENCE:
+        follow_voters_peak(node);
         orr_node_settle_heritage(node);
         orr_merging_members_settle(node, out);
         orr_added_settle(node, out);

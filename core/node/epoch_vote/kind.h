@@ -57,6 +57,8 @@ typedef struct OrrVoteState {
     OrrBump bump;
     OrrAccordRequest accord;
     OrrHeirs heirs;
+    uint32_t elector_count;  /* It counts present and previous voters, as of the last step. */
+    OrrTime peak_until;      /* OrrContext.voters_peak may fall at this time. */
     OrrTime added_until;     /* added.c: the end of the wait for rivals */
     OrrTime added_stored_at; /* A majority of the voters has had the claim since then; or 0. */
     OrrTime skipped_at;      /* added.c: when this primary skipped the epochs of rivals; or 0 */

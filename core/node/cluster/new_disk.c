@@ -1,0 +1,76 @@
+#include "node/cluster/new_disk.h"
+
+#include "base/like.h"
+#include "election/kinds.h"
+#include "node/internal.h"
+
+static bool
+runs_epoch_vote(const OrrNode *node)
+{
+    return node->election->kind == &orr_election_epoch_vote &&
+           !orr_imitates(&node->config.settings);
+}
+
+void
+orr_new_disk_on_pulse(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse)
+{
+    OrrContext *context = &node->context;
+
+    /* A voter stores the number of voters only after its recovery. */
+    if (node->saved.voters == 0 && !context->may_be_wiped && peer->pulse_at == 0 &&
+        (pulse->flags & ORR_PULSE_FOUNDING) == 0 && pulse->log.id == 0 &&
+        runs_epoch_vote(node)) {
+        context->may_be_wiped = true;
+        context->is_recovering = true;
+    }
+}
+
+/* A dead process grants no lease, so it supports no other majority. */
+static bool
+is_unheard(const OrrNode *node, const OrrMember *member)
+{
+    return member != orr_node_self(node) &&
+           orr_members_is_voter(node->context.members, member) &&
+           member->probe.same_map_at == 0 && member->probe.refused_since == 0;
+}
+
+static bool
+has_heard_enough(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t others =
+        orr_members_voters(members) - orr_members_is_voter(members, members->self);
+    uint32_t unheard = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        unheard += is_unheard(node, members->list[i]);
+    }
+    return unheard == 0 || 2 * unheard < others;
+}
+
+void
+orr_new_disk_settle(OrrNode *node)
+{
+    if (node->context.is_recovering && (!runs_epoch_vote(node) || orr_node_is_alone(node) ||
+                                        (orr_detector_synced(node->detector) &&
+                                         !node->slots.changed && has_heard_enough(node)))) {
+        node->context.is_recovering = false;
+        node->change++;
+    }
+}
+
+const OrrMember *
+orr_new_disk_awaited(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    if (!node->context.is_recovering || !orr_members_is_voter(members, members->self)) {
+        return NULL;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        if (is_unheard(node, members->list[i])) {
+            return members->list[i];
+        }
+    }
+    return NULL;
+}
