@@ -310,6 +310,24 @@ draw_early_return(Timeline *self)
     draw->settle_ms = MAX(self->last_ms, again_ms) + 4 * draw->timeout_ms;
 }
 
+/* In these runs a voter helps to replace an owner, and then restarts on that owner's side:
+ *
+ *     |--- the owner is cut off ---|--- it is cut off together with the voter ---|
+ */
+static void
+draw_side_change(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    unsigned cut_ms = 3 * FIRST_MS;
+    unsigned change_ms = cut_ms + sim_draw_between_ms(draw, 80, 400);
+
+    set_ends(draw, draw->home, draw->away);
+    draw_from(self, sim_hunt_isolations, "{source}", cut_ms, change_ms - cut_ms);
+    draw_from(self, sim_hunt_side_changes, "{{target}|{target}|{any-member}}", change_ms,
+              4 * draw->timeout_ms);
+    draw->settle_ms = change_ms + 5 * draw->timeout_ms;
+}
+
 /* The choice has a stream of its own, so that it shifts no draw of the other runs. */
 void
 sim_draw_reassignments(Timeline *self)
@@ -323,6 +341,8 @@ sim_draw_reassignments(Timeline *self)
         draw_missed_outcome(self);
     } else if (orr_rng_below(&rng, 4) == 0) {
         draw_early_return(self);
+    } else if (orr_rng_below(&rng, 8) == 0) {
+        draw_side_change(self);
     } else {
         draw_absence(self);
     }

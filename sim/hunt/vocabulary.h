@@ -147,6 +147,8 @@ extern const SimHuntRow sim_hunt_range_moves[];
 extern const SimHuntRow sim_hunt_empty_returns[];
 extern const SimHuntRow sim_hunt_outages[];
 extern const SimHuntRow sim_hunt_slow_successors[];
+extern const SimHuntRow sim_hunt_isolations[];
+extern const SimHuntRow sim_hunt_side_changes[];
 extern const SimHuntRow sim_hunt_offers[];
 extern const SimHuntRow sim_hunt_gifts[];
 extern const SimHuntRow sim_hunt_proposals[];

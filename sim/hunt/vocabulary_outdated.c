@@ -129,6 +129,19 @@ const SimHuntRow sim_hunt_slow_successors[] = {
     {0},
 };
 
+const SimHuntRow sim_hunt_isolations[] = {
+    {1, "isolate {node}  for {lasts}", 0, 0, 0, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_side_changes[] = {
+    {3, "isolate {source} {node}  for {lasts}; kill {node} losing disk  restart after 0s",
+     HUNT_SHARDS, 0, HUNT_WIPED | HUNT_LOST_DISK, NULL},
+    {1, "isolate {source} {node}  for {lasts}; power off {node}  restart after 0s", HUNT_SHARDS,
+     0, HUNT_POWER, NULL},
+    {0},
+};
+
 /* The language cannot name the Raft leader, so these rows cut the links to several nodes. */
 const SimHuntRow sim_hunt_detours[] = {
     {6, "{cut|cut|hold} {node} <-> voters except {node}  for {lasts}", 0, 0, 0, NULL},
