@@ -210,6 +210,7 @@ orr_lease_release(OrrMember *candidate, uint64_t epoch)
 static void
 settle(OrrLeases *leases, OrrTime now_ns)
 {
+    orr_lease_inherit_vote(leases); /* The predecessor may have voted until now. */
     leases->elector_count = 0;
     leases->inherited_until = now_ns + leases->context->lease_length.longest_ns;
 }
@@ -262,9 +263,8 @@ orr_lease_inherit_vote(OrrLeases *leases)
     for (size_t i = 0; i < members->count && leases->elector_count > 0; i++) {
         OrrMember *member = members->list[i];
 
-        member->probe.may_have_won = member->state == ORR_MEMBER_ALIVE &&
-                                     member->role != ORR_ROLE_WITNESS &&
-                                     !orr_member_is_primary(member);
+        member->probe.may_have_won =
+            member->role != ORR_ROLE_WITNESS && !orr_member_is_primary(member);
     }
 }
 
@@ -397,6 +397,24 @@ asked_by(OrrLeases *leases, size_t count, size_t majority)
     return nth_latest(leases->scratch, count, majority - 1);
 }
 
+/* An elector of another shard may have been replaced since. Its successor has the vote, and
+ * could form a majority with this node's predecessor. So a new grant of that elector counts
+ * only when the successor knows of the victory, too. */
+static OrrTime
+grant_of_elector(const OrrLeases *leases, const OrrMember *elector)
+{
+    const OrrMembers *members = leases->context->members;
+    const OrrMember *holder = orr_members_primary_of(members, elector->shard);
+
+    if (elector->shard == members->self->shard || elector->shard->slot_count == 0 ||
+        leases->context->settings->voters == ORR_VOTERS_ALL || holder == NULL ||
+        (holder == elector ? !elector->probe.is_replica
+                           : holder->probe.same_map_at > leases->elected_at)) {
+        return elector->probe.leased;
+    }
+    return elector->probe.leased <= leases->elected_at ? elector->probe.leased : 0;
+}
+
 /* The same of those who elected this node. Once they have granted by probes that were sent
  * after the election, enough of them know of it, and it is settled. */
 static OrrTime
@@ -412,7 +430,7 @@ electors_asked_at(OrrLeases *leases, OrrTime now_ns)
 
         if (voter == NULL ||
             (voter->state != ORR_MEMBER_FORGOTTEN && voter != leases->context->members->self)) {
-            leases->scratch[count++] = voter == NULL ? 0 : voter->probe.leased;
+            leases->scratch[count++] = voter == NULL ? 0 : grant_of_elector(leases, voter);
         }
     }
     asked = count == 0 ? now_ns : asked_by(leases, count, count / 2 + 1);

@@ -1,4 +1,5 @@
 /* meet.c - looks for company: seeds, and addresses that an operator named. */
+#include "node/cluster/new_disk.h"
 #include "node/internal.h"
 
 void
@@ -326,4 +327,5 @@ orr_node_meets_time(OrrNode *node, OrrEffects *out)
     meet_again(node, out);
     tell_of_silent_seeds(node, out);
     tell_of_awaited_seed(node, out);
+    orr_new_disk_warn(node, out);
 }

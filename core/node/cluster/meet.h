@@ -28,7 +28,7 @@ typedef struct OrrMeets {
      * wiped, and lack members. Stored. */
     bool lacks_seed;
     bool silence_told;       /* that no seed answers */
-    OrrAddress awaited_told; /* The log has named this seed as the one that is awaited. */
+    OrrAddress awaited_told; /* The log has named this seed or voter as awaited. */
     OrrMeet list[ORR_MEETS_MAX];
 } OrrMeets;
 

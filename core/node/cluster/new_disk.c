@@ -74,3 +74,22 @@ orr_new_disk_awaited(const OrrNode *node)
     }
     return NULL;
 }
+
+void
+orr_new_disk_warn(OrrNode *node, OrrEffects *out)
+{
+    const OrrMember *awaited = orr_new_disk_awaited(node);
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+    char text[2 * ORR_TRACE_TEXT_MAX];
+
+    if (awaited == NULL || orr_member_answers(awaited) || orr_node_awaits_seeds(node) ||
+        orr_address_compare(&awaited->address, &node->meets.awaited_told) == 0) {
+        return;
+    }
+    node->meets.awaited_told = awaited->address;
+    orr_address_format_ip(&awaited->address, ip);
+    g_snprintf(text, sizeof text,
+               "waits for the voter %s port %u: start it, or stop and forget it", ip,
+               awaited->address.port);
+    orr_node_warn(node, text, out);
+}

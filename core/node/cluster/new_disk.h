@@ -19,5 +19,7 @@ void orr_new_disk_on_pulse(OrrNode *node, const OrrMember *peer, const OrrPulse 
 void orr_new_disk_settle(OrrNode *node);
 /* A voter whose map this voter waits for; or NULL. */
 const OrrMember *orr_new_disk_awaited(const OrrNode *node);
+/* Names that voter in the log, once it is silent. */
+void orr_new_disk_warn(OrrNode *node, OrrEffects *out);
 
 #endif

@@ -16,8 +16,8 @@
     "it and run CLUSTER FORGET"
 #define ERROR_FAILED_TARGET "TRYAGAIN Target node has failed, and may have old keys of the slot"
 #define ERROR_TARGET_KEYS                                                                      \
-    "TRYAGAIN The target has not confirmed that its shard has no old keys of the slot. Send "  \
-    "this command to the target first"
+    "TRYAGAIN The target has not confirmed that its shard has no old keys of the slot. If "    \
+    "one of its replicas is away, bring it back or run CLUSTER FORGET"
 #define ERROR_STRANDED                                                                         \
     "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
     "The new owner fetches them in a moment. If it does not, delete after ASKING those that "  \
