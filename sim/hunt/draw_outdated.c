@@ -328,6 +328,30 @@ draw_side_change(Timeline *self)
     draw->settle_ms = change_ms + 5 * draw->timeout_ms;
 }
 
+/* In these runs a voter agrees to a move, and restarts beside nodes that have missed it:
+ *
+ *     |--- replicas of the source are cut off ---|--- the target is cut off ---|
+ *                                 ^ the slot moves   ^ the others restart
+ */
+static void
+draw_forgotten_move(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    unsigned cut_ms = 3 * FIRST_MS;
+    unsigned move_ms = cut_ms + sim_draw_between_ms(draw, 120, 250);
+    unsigned change_ms = move_ms + sim_draw_between_ms(draw, 5, 60);
+    unsigned source = draw->home;
+    unsigned target = draw->away;
+
+    set_ends(draw, source, target);
+    draw_from(self, sim_hunt_isolations, "shard {shard} except {source}", cut_ms,
+              change_ms - cut_ms);
+    draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
+    set_ends(draw, source, target);
+    draw_from(self, sim_hunt_cut_ends, "{member}", change_ms, 5 * draw->timeout_ms);
+    draw->settle_ms = change_ms + 6 * draw->timeout_ms;
+}
+
 /* The choice has a stream of its own, so that it shifts no draw of the other runs. */
 void
 sim_draw_reassignments(Timeline *self)
@@ -341,8 +365,8 @@ sim_draw_reassignments(Timeline *self)
         draw_missed_outcome(self);
     } else if (orr_rng_below(&rng, 4) == 0) {
         draw_early_return(self);
-    } else if (orr_rng_below(&rng, 8) == 0) {
-        draw_side_change(self);
+    } else if (orr_rng_below(&rng, 4) == 0) {
+        (orr_rng_below(&rng, 2) == 0 ? draw_side_change : draw_forgotten_move)(self);
     } else {
         draw_absence(self);
     }

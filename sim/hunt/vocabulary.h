@@ -149,6 +149,7 @@ extern const SimHuntRow sim_hunt_outages[];
 extern const SimHuntRow sim_hunt_slow_successors[];
 extern const SimHuntRow sim_hunt_isolations[];
 extern const SimHuntRow sim_hunt_side_changes[];
+extern const SimHuntRow sim_hunt_cut_ends[];
 extern const SimHuntRow sim_hunt_offers[];
 extern const SimHuntRow sim_hunt_gifts[];
 extern const SimHuntRow sim_hunt_proposals[];

@@ -142,6 +142,16 @@ const SimHuntRow sim_hunt_side_changes[] = {
     {0},
 };
 
+const SimHuntRow sim_hunt_cut_ends[] = {
+    {1,
+     "isolate {source} {target}  for {lasts}; "
+     "power off any except shard {shard} {target}  restart after 0s",
+     HUNT_SHARDS, 0, HUNT_POWER, NULL},
+    {1, "isolate {target}  for {lasts}; power off any except {target}  restart after 0s",
+     HUNT_SHARDS, 0, HUNT_POWER, NULL},
+    {0},
+};
+
 /* The language cannot name the Raft leader, so these rows cut the links to several nodes. */
 const SimHuntRow sim_hunt_detours[] = {
     {6, "{cut|cut|hold} {node} <-> voters except {node}  for {lasts}", 0, 0, 0, NULL},
