@@ -144,6 +144,11 @@ resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t ca
     }
     orr_lease_elected(leases_of(election), now_ns, ORR_NEVER, voters, voter_count);
     leases_of(election)->is_first_lease = false;
+    /* The last process may have been elected a moment ago. */
+    if (orr_member_is_primary(context->members->self) &&
+        context->members->self->shard->since > 1) {
+        orr_lease_inherit_vote(leases_of(election));
+    }
 }
 
 const OrrLeaseKind orr_epoch_vote_leases = {

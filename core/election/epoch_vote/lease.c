@@ -210,7 +210,9 @@ orr_lease_release(OrrMember *candidate, uint64_t epoch)
 static void
 settle(OrrLeases *leases, OrrTime now_ns)
 {
-    orr_lease_inherit_vote(leases); /* The predecessor may have voted until now. */
+    if (leases->electors_until == ORR_NEVER) {
+        orr_lease_inherit_vote(leases); /* The predecessor may have voted until now. */
+    }
     leases->elector_count = 0;
     leases->inherited_until = now_ns + leases->context->lease_length.longest_ns;
 }
@@ -259,8 +261,10 @@ void
 orr_lease_inherit_vote(OrrLeases *leases)
 {
     const OrrMembers *members = leases->context->members;
+    bool inherits = leases->context->settings->voters != ORR_VOTERS_ALL &&
+                    !orr_imitates(leases->context->settings);
 
-    for (size_t i = 0; i < members->count && leases->elector_count > 0; i++) {
+    for (size_t i = 0; i < members->count && inherits; i++) {
         OrrMember *member = members->list[i];
 
         member->probe.may_have_won =
@@ -475,6 +479,16 @@ electors_now_and_before(OrrLeases *leases, OrrTime now_ns, bool before)
     return count == 0 ? now_ns : asked_by(leases, count, count / 2 + 1);
 }
 
+/* During a lapse, voters that have just been removed may have elected a successor. */
+static uint32_t
+grants_needed(const OrrLeases *leases)
+{
+    const OrrMembers *members = leases->context->members;
+    uint32_t with_removed = MIN((leases->context->voters_peak + 1) / 2, members->voters);
+
+    return MAX(orr_members_majority_now(members), leases->unknown ? with_removed : 0);
+}
+
 /* The moment by which a majority had been asked and has granted: its votes are the latest. */
 static OrrTime
 majority_asked_at(OrrLeases *leases, OrrTime now_ns)
@@ -489,7 +503,7 @@ majority_asked_at(OrrLeases *leases, OrrTime now_ns)
     if (members->self->place != ORR_NO_VOTE) {
         leases->scratch[members->self->place] = own_grant(leases, now_ns);
     }
-    asked = asked_by(leases, members->voters, orr_members_majority_now(members));
+    asked = asked_by(leases, members->voters, grants_needed(leases));
     if (!orr_members_is_settled(members)) {
         asked = MIN(asked, electors_now_and_before(leases, now_ns, true));
         asked = MIN(asked, electors_now_and_before(leases, now_ns, false));
