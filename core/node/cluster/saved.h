@@ -36,7 +36,7 @@ void orr_node_saved_begin(OrrNode *node);
 void orr_node_saved_refresh(OrrNode *node);
 void orr_node_saved_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_saved_deadline(const OrrNode *node);
-/* Slots were assigned without their previous owner, which would serve them again if the voters
+/* Slots have a new owner, and a member of the previous one would serve them again if the voters
  * forgot that. So the node stores its map now, and confirms it to others only then. */
 void orr_node_save_assignment(OrrNode *node, const OrrId *shard);
 /* After a restart, a member of lww serves the slots that its disk names, without a lease. So it

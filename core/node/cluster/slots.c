@@ -447,6 +447,32 @@ assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim, bool or_dead)
     return false;
 }
 
+/* A successor of the source learns of a move from its voters. If a majority needs neither end
+ * of the move, this voter may be the only one of them that knows, also after its restart. */
+static bool
+must_remember_move(const OrrNode *node, const OrrSlotsRecord *claim)
+{
+    OrrMembers *members = node->context.members;
+    uint32_t cursor = claim->range.first;
+    OrrSlotsRecord part;
+
+    if (!orr_members_is_voter(members, members->self) ||
+        orr_members_electors(members) < orr_members_majority_now(members) + 2) {
+        return false;
+    }
+    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
+           ORR_OK) {
+        const OrrShard *source = orr_members_shard(members, &part.shard);
+
+        if (source != NULL && source->mates != NULL && source->mates->next_mate != NULL &&
+            !orr_id_equal(&part.shard, &claim->shard) &&
+            orr_claim_beats(claim, &part.shard, part.version)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Version 1 is that of configured slots, which come without a move. */
 static void
 note_gained_slots(OrrNode *node, const OrrSlotsRecord *claim)
@@ -531,7 +557,8 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     OrrVersion written = node->data.version;
     bool is_own = orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
 
-    if (!is_own && assigns_anew(node, claim, true)) {
+    if ((!is_own && assigns_anew(node, claim, true)) ||
+        (!wanted && must_remember_move(node, claim))) {
         orr_node_save_assignment(node, &claim->shard);
     }
     if (is_own && !orr_node_is_primary(node)) {

@@ -7,8 +7,8 @@
  * primary of the source has compared its slots with a majority, too. So if it still owns the
  * slots, the target has not served them. It then keeps them with a greater version, which makes
  * a late claim void.
- * - A source that has restarted in the same epoch may have forgotten its claim. It asks the
- *   target first (QUERY). This saves a sync during the pause.
+ * - The source tells the outcome only when its disk has it. After a restart in the same epoch
+ * it may have forgotten a claim that gossip has spread, so it asks the target first (QUERY).
  *
  * Each epoch of the source has two versions for these claims, above those of earlier epochs, as
  * with the ballots of Paxos: orr_range_ballot().

@@ -31,8 +31,10 @@ complete_claim(OrrNode *node, OrrRangeMove *move)
     if (orr_node_may_lose_data(node)) {
         orr_range_delete(node, move, false); /* the slots may come back, without newer writes */
     }
-    /* In a later epoch no QUERY would remind this node of its answer after a restart. */
-    return !move->inherited || node->moves->on_disk >= move->table;
+    /* After a power cut this node must know its decision, because the target may be out of
+     * reach. A cache moves slots away from a failed disk, too. */
+    return node->moves->on_disk >= move->table ||
+           (!move->inherited && orr_node_may_lose_data(node) && node->data.disk_failed);
 }
 
 /* True when a majority knows that the slots which this shard still owns stay here. */

@@ -272,6 +272,7 @@ on_table_stored(void *owner, OrrStatus status, uint64_t number, OrrNow now, OrrE
     (void)out;
     if (status == ORR_OK) {
         node->moves->on_disk = MAX(node->moves->on_disk, number);
+        node->change += node->transit.holds != NULL; /* A move of ranges may wait for this. */
     }
 }
 

@@ -23,9 +23,7 @@ orr_range_list(OrrNode *node, OrrRangeMove *move)
     move->listed = true;
     orr_open_changed(node, node->out);
     move->table = node->moves->number;
-    if (!move->out.given || move->inherited) {
-        orr_node_moves_sync(node, node->out);
-    }
+    orr_node_moves_sync(node, node->out);
     orr_ranges_changed(node);
 }
 
