@@ -37,6 +37,24 @@ orr_node_is_unchecked(const OrrNode *node, uint16_t slot)
     return open != NULL && (!open->checked || orr_given_is_pending(node, open));
 }
 
+/* Before a restart or failover, the deletion of a moved key may have reached only a replica. If
+ * that replica were elected after the target had dropped its copy, the key would be nowhere. So
+ * all replicas must first follow this primary. */
+static CheckVerdict
+claim_key(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+
+    if (moves->reign_offset == 0) {
+        moves->reign_offset = orr_replication_offset(node->replication);
+    }
+    if (orr_mates_have(node, ORR_MATES_ELECTABLE, moves->reign_offset)) {
+        return CHECK_HERE;
+    }
+    orr_replication_ask_acks(node->replication, node->now, out);
+    return CHECK_PENDING;
+}
+
 /* Asking */
 
 static bool
@@ -268,7 +286,10 @@ ask_target(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECK, &move, out);
     } else if (node->now.mono_ns - open->asked_at >=
                    2 * node->config.settings.node_timeout_ns &&
-               orr_dead_is(node, &open->peer) && orr_dead_add_slot(node, open, out)) {
+               orr_dead_is(node, &open->peer) &&
+               (orr_keyspace_count_slot(node->keyspace, open->slot) == 0 ||
+                claim_key(node, out) == CHECK_HERE) &&
+               orr_dead_add_slot(node, open, out)) {
         set_checked(node, open, out);
     }
 }
@@ -357,24 +378,6 @@ has_a_say(const OrrNode *node, uint16_t slot)
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
     return (open != NULL && open->state != ORR_OPEN_MIGRATING) || orr_node_owns(node, slot);
-}
-
-/* Before a restart or failover, the deletion of a moved key may have reached only a replica. If
- * that replica were elected after the target had dropped its copy, the key would be nowhere. So
- * all replicas must first follow this primary. */
-static CheckVerdict
-claim_key(OrrNode *node, OrrEffects *out)
-{
-    OrrMoves *moves = node->moves;
-
-    if (moves->reign_offset == 0) {
-        moves->reign_offset = orr_replication_offset(node->replication);
-    }
-    if (orr_mates_have(node, ORR_MATES_ELECTABLE, moves->reign_offset)) {
-        return CHECK_HERE;
-    }
-    orr_replication_ask_acks(node->replication, node->now, out);
-    return CHECK_PENDING;
 }
 
 /* True if a restart or failover may have brought back a key that had left, or its copy that was
