@@ -1,4 +1,4 @@
-/* lease.c - the right to serve: what a voter grants, what a primary holds. */
+/* lease.c - a primary computes its lease from the grants of the voters. */
 #include "election/epoch_vote/lease.h"
 
 #include "base/like.h"
@@ -6,175 +6,6 @@
 #include <glib.h>
 
 #define STEP_DOWN_TOLD 64u /* voters at once; the others hear of it in their turn */
-
-/* `epoch` is that of an owner who asks for a lease, 0 for a candidate. An owner that votes
- * always grants to itself: majority_asked_at(). */
-static bool
-stands_in_the_way(const OrrLeases *leases, OrrTime now_ns, const OrrMember *holder,
-                  uint64_t epoch)
-{
-    const OrrProbe *probe = &holder->probe;
-
-    if (holder == leases->context->members->self && orr_member_is_primary(holder)) {
-        return true;
-    }
-    return probe->granted_until > now_ns &&
-           !orr_detector_process_dead(leases->detector, holder) &&
-           (epoch == 0 || probe->yielded != epoch);
-}
-
-static bool
-any_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
-           const OrrId *candidate, const OrrId *consenting, uint64_t epoch)
-{
-    if (ORR_NAIVE(leases->context->settings, NO_LEASE)) {
-        return false;
-    }
-    for (const OrrMember *holder = shard->mates; holder != NULL; holder = holder->next_mate) {
-        if (!orr_id_equal(&holder->id, candidate) &&
-            !(consenting != NULL && orr_id_equal(&holder->id, consenting)) &&
-            stands_in_the_way(leases, now_ns, holder, epoch)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Where primaries vote, a winner has the vote of the one it replaced, not its memory. */
-static bool
-inherited_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard)
-{
-    const OrrContext *context = leases->context;
-    const OrrMember *owner = orr_members_primary_of(context->members, shard);
-
-    return now_ns < leases->inherited_until &&
-           context->settings->voters == ORR_VOTERS_PRIMARIES &&
-           (owner == NULL || !orr_detector_process_dead(leases->detector, owner)) &&
-           !ORR_NAIVE(context->settings, NO_LEASE) &&
-           !ORR_PLANTED(context->settings, WINNERS_FORGET);
-}
-
-bool
-orr_lease_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
-                 const OrrId *candidate, const OrrId *consenting)
-{
-    return any_stands(leases, now_ns, shard, candidate, consenting, 0) ||
-           (consenting == NULL && inherited_stands(leases, now_ns, shard));
-}
-
-void
-orr_lease_yield(OrrMember *owner, uint64_t epoch)
-{
-    owner->probe.yielded = epoch;
-}
-
-/* A node with an empty disk cannot tell whether it is new or wiped. If it is wiped, a successor
- * of `owner` may still hold its lease. That is possible only if the owner's lease has lapsed,
- * and some other member of the shard is unknown, or has not yet reported that it is a replica.
- */
-static bool
-may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
-                    const OrrPulse *pulse)
-{
-    const OrrContext *context = leases->context;
-
-    if (context->rebooted || now_ns - context->boot_ns >= context->lease_length.longest_ns ||
-        (pulse->flags & ORR_PULSE_ACCORD) == 0 || orr_imitates(context->settings)) {
-        return false;
-    }
-    if (!orr_detector_synced(leases->detector)) {
-        return true;
-    }
-    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != owner && mate != context->members->self && !mate->probe.is_replica) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The primary that this one has replaced may have voted for a successor of `owner`, and that
- * vote is a lease. It is possible only if the owner's lease has lapsed, and another member of
- * its shard has not said since that it is a replica. */
-static bool
-may_have_inherited_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
-                         const OrrPulse *pulse)
-{
-    if (now_ns >= leases->inherited_until ||
-        (pulse->flags & (ORR_PULSE_ACCORD | ORR_PULSE_ELECTED)) != ORR_PULSE_ACCORD) {
-        return false;
-    }
-    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != owner && mate->probe.may_have_won && orr_member_counts(mate) &&
-            !orr_detector_process_dead(leases->detector, mate)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
- * primary answers it: one that does not hear us does not hear the grant either, and would only
- * hold up its successor. */
-/* A restart must not make the voter forget a new primary to which slots have moved. Where all
- * members vote, the winner of an election names no electors, but each move asks for accord. */
-static bool
-has_stored_claim(const OrrLeases *leases, const OrrShard *shard, const OrrPulse *pulse)
-{
-    if ((pulse->flags & ORR_PULSE_ELECTED) != 0) {
-        return shard->kept >= pulse->shard_epoch;
-    }
-    return leases->context->settings->voters != ORR_VOTERS_ALL ||
-           (pulse->flags & ORR_PULSE_ACCORD) == 0 || shard->since <= 1 ||
-           shard->kept >= shard->since;
-}
-
-bool
-orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
-                    const OrrPulse *pulse)
-{
-    const OrrMembers *members = leases->context->members;
-    OrrTime heartbeat = orr_heartbeat_ns(leases->context);
-    const OrrProbe *probe = &owner->probe;
-
-    bool elected = (pulse->flags & ORR_PULSE_ELECTED) != 0;
-
-    if (leases->context->is_recovering || !orr_accord_agrees(leases, now_ns, owner, pulse) ||
-        !orr_lease_settled(leases) || !has_stored_claim(leases, owner->shard, pulse)) {
-        return false;
-    }
-    if (!(orr_members_is_voter(members, members->self) || elected ||
-          orr_members_has_departed(members)) ||
-        !orr_member_is_primary(owner) || owner->shard->epoch != pulse->shard_epoch ||
-        owner->state != ORR_MEMBER_ALIVE) {
-        return false;
-    }
-    if (now_ns < leases->bound_until || may_have_lost_grant(leases, now_ns, owner, pulse) ||
-        may_have_inherited_grant(leases, now_ns, owner, pulse)) {
-        return false;
-    }
-    if (probe->refused_since != 0) {
-        return false; /* a vote may be given while its process seems dead: first it answers */
-    }
-    if (probe->awaiting != 0 && now_ns - probe->awaiting > 2 * heartbeat) {
-        return false;
-    }
-    return !any_stands(leases, now_ns, owner->shard, &owner->id, NULL, owner->shard->epoch);
-}
-
-uint64_t
-orr_lease_rival_epoch(const OrrMember *owner)
-{
-    const OrrShard *shard = owner->shard;
-    uint64_t epoch = orr_id_is_none(&shard->twin) ? 0 : shard->epoch;
-
-    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != owner && mate->probe.promised >= shard->epoch) {
-            epoch = MAX(epoch, mate->probe.promised);
-        }
-    }
-    return epoch;
-}
 
 void
 orr_lease_note_rival(OrrLeases *leases, uint64_t epoch)
@@ -187,24 +18,6 @@ orr_lease_note_rival(OrrLeases *leases, uint64_t epoch)
     }
     shard->rival_epoch = MAX(shard->rival_epoch, epoch);
     context->current_epoch = MAX(context->current_epoch, epoch);
-}
-
-void
-orr_lease_promise(OrrLeases *leases, OrrTime now_ns, OrrMember *candidate, uint64_t epoch,
-                  OrrTime lasts_ns)
-{
-    (void)leases;
-    candidate->probe.granted_until = now_ns + lasts_ns;
-    candidate->probe.promised = epoch;
-}
-
-void
-orr_lease_release(OrrMember *candidate, uint64_t epoch)
-{
-    if (candidate->probe.promised == epoch && !orr_member_is_primary(candidate)) {
-        candidate->probe.granted_until = 0;
-        candidate->probe.promised = 0;
-    }
 }
 
 static void
@@ -451,8 +264,8 @@ own_grant(const OrrLeases *leases, OrrTime now_ns)
 {
     const OrrMember *self = leases->context->members->self;
 
-    return leases->has_taken_over &&
-                   any_stands(leases, now_ns, self->shard, &self->id, NULL, self->shard->epoch)
+    return leases->has_taken_over && orr_lease_is_held_in(leases, now_ns, self->shard,
+                                                          &self->id, NULL, self->shard->epoch)
                ? 0
                : now_ns;
 }
@@ -545,7 +358,7 @@ is_bound_by_vote(const OrrLeases *leases, OrrTime now_ns)
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (mate != self && mate->probe.promised > self->shard->since &&
-            stands_in_the_way(leases, now_ns, mate, 0)) {
+            orr_lease_is_held_by(leases, now_ns, mate, 0)) {
             return true;
         }
     }

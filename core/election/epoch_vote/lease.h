@@ -1,7 +1,8 @@
 /* lease.h - the leases of epoch-vote: a primary serves only while a majority of the voters
  * lets it. Private.
  *
- *   lease.c         what a voter grants, and what a primary holds
+ *   lease.c         the lease that a primary holds
+ *   lease_voter.c   the leases that a voter grants
  *   lease_probes.c  requests and grants in the detector's probes
  *   lease_change.c  the length of leases while the node timeout changes
  *   accord.c        for which slots a lease is
@@ -193,6 +194,10 @@ bool orr_lease_has_accord(OrrLeases *leases, OrrTime now_ns);
 void orr_lease_end_accord(OrrLeases *leases);
 
 /* Between the files named above. */
+bool orr_lease_is_held_by(const OrrLeases *leases, OrrTime now_ns, const OrrMember *holder,
+                          uint64_t epoch);
+bool orr_lease_is_held_in(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
+                          const OrrId *candidate, const OrrId *consenting, uint64_t epoch);
 bool orr_lease_may_ask(const OrrLeases *leases);
 bool orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                          const OrrPulse *pulse);

@@ -33,7 +33,7 @@ tick(void *owner, OrrTime now_ns, OrrEffects *out)
     g_assert(leases->elector_count == 0 || leases->electors != NULL);
 }
 
-/* A vote is a lease. A voter that may not know its earlier votes needs this flag (lease.c). */
+/* A vote is a lease. A voter that may not know its earlier votes needs this flag. */
 static void
 tell_candidacy(const OrrLeases *leases, OrrPulse *pulse)
 {

@@ -9,4 +9,5 @@ core_sources += files(
   'lease.c',
   'lease_change.c',
   'lease_probes.c',
+  'lease_voter.c',
 )
