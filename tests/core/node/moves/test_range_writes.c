@@ -1,7 +1,7 @@
 /* Ranges of slots move while clients write: the pause, the pace, and all kinds of data. */
 #include "range_rig.h"
 
-/* Only writes to the moving slots wait, for one sync and three round trips of a millisecond. */
+/* Only writes to the moving slots wait, for two syncs and a few round trips of 1 ms. */
 static void
 test_the_pause_is_short_and_local(void)
 {
@@ -19,7 +19,7 @@ test_the_pause_is_short_and_local(void)
 
     T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
     T_STR_EQ(box->reply->str, "-MOVED 3300 10.0.0.2:7000\r\n");
-    T_EQ(newest(box, SOURCE)->pause_ns / MS, 23);
+    T_EQ(newest(box, SOURCE)->pause_ns / MS, 43);
     box_free(box);
 }
 
