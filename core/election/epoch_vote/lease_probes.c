@@ -8,7 +8,10 @@
 #define LEASE_HURRY 20 /* times in a heartbeat that a primary without a lease asks */
 #define ACCORD_AGAIN ORR_NS_PER_MS /* at least, after a refusal */
 #define LEASE_ASKED_MAX 16u        /* voters each time */
-#define LEASE_RESERVE 10           /* A primary hurries in this last part of its lease. */
+/* A primary with a new disk asks fewer voters. In a new cluster all nodes recover at once, and
+ * they grant no lease until they have recovered. */
+#define LEASE_ASKED_RECOVERING 4u
+#define LEASE_RESERVE 10 /* A primary hurries in this last part of its lease. */
 
 static void
 boot(void *owner, OrrTime now_ns)
@@ -229,6 +232,9 @@ orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
         }
     }
     old = content ? ORR_NEVER : old_lease(leases, now_ns);
+    if (leases->context->is_recovering) {
+        most = LEASE_ASKED_RECOVERING;
+    }
     most = content ? 1 : most;
     for (; passed < members->count && asked < most; passed++) {
         size_t at = (leases->detector->voter_cursor + passed) % members->count;

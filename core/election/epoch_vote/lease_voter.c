@@ -5,8 +5,6 @@
 
 #include <glib.h>
 
-#define STEP_DOWN_TOLD 64u /* voters at once; the others hear of it in their turn */
-
 /* `epoch` is that of an owner who asks for a lease, 0 for a candidate. An owner that votes
  * always grants to itself: majority_asked_at(). */
 bool
