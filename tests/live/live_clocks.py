@@ -73,7 +73,8 @@ def sleeping_primary():
     first = hosts[0].node
     replica = Host("a2", [*words, "--shard", "a", "--role", "replica", "--seeds", f"127.0.0.1:{first.port}@{first.bus}"])
     ports = [host.node.port for host in [*hosts, replica]]
-    check(wait_for(lambda: all(is_whole(port) for port in ports), 20), "four nodes form a cluster")
+    check(wait_for(lambda: all(is_whole(port) and b"state:ok" in ask(port, "CLUSTER", "INFO") for port in ports), 20),
+          "four nodes form a cluster")
     early = Connection(first.port)
     key = "{b}1"  # slot 3300
     check(early.ask("SET", key, "before") in (b"OK", "OK"), "its primary takes a write")

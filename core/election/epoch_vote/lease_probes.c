@@ -8,8 +8,7 @@
 #define LEASE_HURRY 20 /* times in a heartbeat that a primary without a lease asks */
 #define ACCORD_AGAIN ORR_NS_PER_MS /* at least, after a refusal */
 #define LEASE_ASKED_MAX 16u        /* voters each time */
-/* A primary with a new disk asks fewer voters. In a new cluster all nodes recover at once, and
- * they grant no lease until they have recovered. */
+/* A voter with a new disk asks fewer of them, because all nodes of a new cluster do so. */
 #define LEASE_ASKED_RECOVERING 4u
 #define LEASE_RESERVE 10 /* A primary hurries in this last part of its lease. */
 
@@ -91,10 +90,16 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
     orr_lease_note_follower(owner, peer, &message->pulse);
 }
 
-/* Since when clients wait for the voters; or 0. */
+/* Since when clients wait for the voters, or a few voters lack this node's vote; or 0. */
 static OrrTime
 urgent_since(const OrrLeases *leases)
 {
+    const OrrContext *context = leases->context;
+
+    if (context->is_recovering &&
+        orr_members_voters(context->members) <= ORR_VOTERS_ALL_PROBED) {
+        return context->boot_ns;
+    }
     return leases->accord_since != 0 ? leases->accord_since : leases->cut_short_at;
 }
 
@@ -102,13 +107,17 @@ static void
 on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
 {
     OrrLeases *leases = owner;
+    bool is_granted = (answer->flags & ORR_PULSE_LEASE) != 0 && sent_ns > peer->probe.leased &&
+                      sent_ns > leases->renewed_at &&
+                      orr_lease_length_waits(leases->context, answer);
 
-    if ((answer->flags & ORR_PULSE_LEASE) != 0 && sent_ns > peer->probe.leased &&
-        sent_ns > leases->renewed_at && orr_lease_length_waits(leases->context, answer)) {
+    if (is_granted) {
         orr_members_set_leased(leases->context->members, peer, sent_ns);
         leases->lease_stale = true;
         orr_lease_note_rival(leases, answer->rival_epoch);
-    } else if (urgent_since(leases) != 0 && sent_ns >= urgent_since(leases)) {
+    }
+    if ((!is_granted || leases->context->is_recovering) && urgent_since(leases) != 0 &&
+        sent_ns >= urgent_since(leases)) {
         /* As a rule a claim is just on its way to one of the two, and clients wait. The time
          * until the next request doubles with each refusal. */
         leases->hurry_at =
@@ -184,6 +193,25 @@ ask_previous_voters(OrrLeases *leases, OrrTime now_ns, OrrTime old, OrrTime soon
     }
 }
 
+/* The cluster lacks the vote of a new disk until it has compared its map with other voters
+ * (node/cluster/new_disk.h), so the node does not wait for their next heartbeats. */
+static void
+ask_for_maps(OrrLeases *leases, OrrTime now_ns, OrrTime soon, OrrEffects *out)
+{
+    const OrrMembers *members = leases->context->members;
+    size_t asked = 0;
+
+    leases->hurry_at = now_ns + soon;
+    for (size_t i = 0; i < members->count && asked < LEASE_ASKED_RECOVERING; i++) {
+        size_t at = leases->detector->voter_cursor++ % members->count;
+
+        if (members->keys[at].place != ORR_NO_VOTE &&
+            members->list[at]->probe.same_map_at == 0) {
+            asked += ask_soon(leases, now_ns, members->list[at], soon, out);
+        }
+    }
+}
+
 /* The detector asks only a part of many voters within a lease. That part has no majority if a
  * third of them is down, so the primary must ask the others before its lease ends. */
 static bool
@@ -216,6 +244,10 @@ orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
 
     orr_accord_probe_losers(leases, now_ns, out);
     leases->hurry_at = leases->context->claiming ? now_ns + soon : ORR_NEVER;
+    if (leases->context->is_recovering && orr_members_is_voter(members, members->self)) {
+        ask_for_maps(leases, now_ns, soon, out);
+        return;
+    }
     if (!orr_member_is_primary(members->self) || !orr_lease_may_ask(leases)) {
         return;
     }
@@ -232,9 +264,6 @@ orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
         }
     }
     old = content ? ORR_NEVER : old_lease(leases, now_ns);
-    if (leases->context->is_recovering) {
-        most = LEASE_ASKED_RECOVERING;
-    }
     most = content ? 1 : most;
     for (; passed < members->count && asked < most; passed++) {
         size_t at = (leases->detector->voter_cursor + passed) % members->count;

@@ -1,6 +1,7 @@
 /* command_cluster_view.c - how a node shows the cluster to clients and operators' tools. */
 #include "node/base/coordinator.h"
 #include "node/clients/client.h"
+#include "node/cluster/new_disk.h"
 #include "node/commands/command.h"
 #include "node/data/copies.h"
 
@@ -478,6 +479,7 @@ orr_reply_cluster_info(OrrNode *node, OrrReply *reply)
     /* an owner that is fenced refuses its slots: whoever waits for "ok" waits for that, too */
     fenced = orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0 &&
              !orr_node_may_write(node);
+    fenced |= orr_new_disk_awaited(node) != NULL; /* The cluster still lacks this vote. */
     g_string_append_printf(text, "cluster_enabled:1\r\ncluster_state:%s\r\n",
                            (node->slots.cluster_ok && !fenced) ||
                                    (node->era.writes == ORR_WRITES_ALWAYS && unassigned == 0)
