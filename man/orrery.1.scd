@@ -20,7 +20,7 @@ orrery - simulate failures of a cluster
 
 *orrery* explore [options] [FILE...]
 
-*orrery* hunt [options] [FILE]
+*orrery* hunt [options] [FILE...]
 
 *orrery* merge [options] DIR|FILE...
 
@@ -211,6 +211,9 @@ _.yaml_ appended, comes first.
 *--reassign*
 	hunt: draw runs in which other shards take a slot from an absent one, or in
 	which a link holds up an entry of the Raft log.
+
+*--mutate*
+	hunt: keep the timeline of each FILE, and add a few faults near its moments. Only this option takes several files.
 
 *--routine*
 	hunt: draw routine runs, in which nothing fails and no write may be lost.

@@ -36,7 +36,7 @@ static const SimCommand commands[] = {
     {"explore", "[options] [FILE...]",
      "Try every order of a few events, or a fault at each message of a file's plans",
      sim_command_explore, sim_explore_options},
-    {"hunt", "[options] [FILE]",
+    {"hunt", "[options] [FILE...]",
      "Run random scenarios that combine all features, and shrink those that fail",
      sim_command_hunt, sim_hunt_options},
     {"merge", "[options] DIR|FILE...",

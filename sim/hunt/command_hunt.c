@@ -10,11 +10,11 @@
 #include "command_options.h"
 #include "coverage.h"
 #include "draw.h"
+#include "hunt_files.h"
 #include "judge.h"
 #include "page.h"
 #include "page_hunt.h"
 #include "part_runs.h"
-#include "scenario_files.h"
 #include "shrink.h"
 #include "sweep.h"
 
@@ -46,6 +46,8 @@ const SimOption sim_hunt_options[] = {
     {"mistakes", 0, NULL, "Draw runs in which operators send commands to the wrong nodes"},
     {"stale-disk", 0, NULL, "Draw runs in which a node restarts before it has stored a change"},
     {"reassign", 0, NULL, "Draw runs in which other shards take a slot from an absent one"},
+    {"mutate", 0, NULL,
+     "Keep the timeline of each FILE, and add a few faults near its moments"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
     SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
@@ -61,7 +63,7 @@ const SimOption sim_hunt_options[] = {
 };
 
 typedef struct Hunt {
-    SimDraft *file; /* It is NULL if the hunt draws the clusters. */
+    GPtrArray *files; /* It has no SimDraft if the hunt draws the clusters. */
     SimOverrides sets;
     SimHuntSize size;
     SimCauses causes;
@@ -86,6 +88,21 @@ typedef struct Outcome {
     SimReason reason; /* This is the worst one, if the run failed. */
     SimCoverage coverage;
 } Outcome;
+
+static void
+free_draft(gpointer draft)
+{
+    sim_draft_free(draft);
+}
+
+static SimDraft *
+draw_number(const Hunt *self, uint64_t number)
+{
+    guint count = self->files->len;
+
+    return sim_hunt_draw(number, self->size,
+                         count == 0 ? NULL : self->files->pdata[number % count], &self->sets);
+}
 
 /* ---- one run, in a process of its own, which frees nothing */
 
@@ -118,7 +135,7 @@ static int
 run_number(uint64_t number, void *result, void *context)
 {
     const Hunt *self = context;
-    SimDraft *drawn = sim_hunt_draw(number, self->size, self->file, &self->sets);
+    SimDraft *drawn = draw_number(self, number);
     char *text = drawn == NULL ? NULL : sim_draft_write(drawn, true);
     int exit_code = SIM_EXIT_HELD;
     const SimScenario *scenario =
@@ -254,7 +271,7 @@ on_run(const SimSweepSeed *run, void *context)
         show_progress(self, "");
         return;
     }
-    drawn = sim_hunt_draw(run->seed, self->size, self->file, &self->sets);
+    drawn = draw_number(self, run->seed);
     cause = sim_causes_add(&self->causes, run->seed, drawn,
                            outcome != NULL ? &outcome->reason : NULL, run->signal);
     self->worst = cause->path == NULL ? SIM_EXIT_IO : self->worst;
@@ -501,6 +518,13 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
                  : sim_options_has(options, "stale-disk") ? SIM_HUNT_STALE_DISK
                  : sim_options_has(options, "reassign")   ? SIM_HUNT_REASSIGN
                                                           : SIM_HUNT_FULL;
+    if (sim_options_has(options, "mutate")) {
+        if (self->size != SIM_HUNT_FULL || overrides.app != NULL) {
+            sim_options_usage("hunt", "--mutate takes neither --app nor another kind of run");
+            return false;
+        }
+        self->size = SIM_HUNT_MUTATE;
+    }
     if (overrides.app != NULL && self->size != SIM_HUNT_FULL) {
         sim_options_usage(
             "hunt",
@@ -525,76 +549,45 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
     return true;
 }
 
-static bool
-has_password(const SimScenario *scenario)
-{
-    for (unsigned i = 0; i < scenario->node_count; i++) {
-        if (scenario->nodes[i].settings.requirepass[0] != '\0') {
-            return true;
-        }
-    }
-    return false;
-}
-
 static int
-read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
+read_files(char *const *words, Hunt *self, SimSweepPlan *plan)
 {
+    bool mutates = self->size == SIM_HUNT_MUTATE;
     int exit_code = SIM_EXIT_HELD;
-    g_auto(GStrv) paths = NULL;
-    SimScenario *scenario = NULL;
 
     if (words[0] == NULL && self->sets.app != NULL) {
         return sim_options_usage("hunt", "name a file with the cluster, the requests and the "
                                          "expectations of your program");
     }
     if (words[0] == NULL) {
-        return SIM_EXIT_HELD;
+        return mutates ? sim_options_usage("hunt", "--mutate: name the scenarios to mutate")
+                       : SIM_EXIT_HELD;
     }
-    if (words[1] != NULL) {
+    if (words[1] != NULL && !mutates) {
         return sim_options_usage("hunt", "name one file, or none");
     }
-    paths = sim_scenario_paths(words, &exit_code);
-    if (paths[0] != NULL) {
-        scenario = sim_draft_load(paths[0], &self->sets, &self->file, &exit_code);
-    }
-    self->sets.set_count = 0; /* The draft has them now. */
-    if (scenario != NULL && scenario->app != NULL) {
-        sim_hunt_tell_left_out(scenario);
-    }
-    if (scenario != NULL && scenario->cluster_count > 1) {
-        fprintf(stderr, "%s: has several clusters; give the hunt a file with one\n", paths[0]);
-        exit_code = SIM_EXIT_BAD_SCENARIO;
-    } else if (scenario != NULL && scenario->settings.like != ORR_LIKE_ORRERYD) {
-        fprintf(stderr,
-                "%s: the hunt checks promises that only orreryd makes; add --set like=orreryd, "
-                "or write a `chaos` section\n",
-                paths[0]);
-        exit_code = SIM_EXIT_BAD_SCENARIO;
-    } else if (scenario != NULL && has_password(scenario)) {
-        fprintf(stderr, "%s: simulated clients do not log in; remove `requirepass`\n",
-                paths[0]);
-        exit_code = SIM_EXIT_BAD_SCENARIO;
-    } else if (scenario != NULL && !sim_fits_memory(scenario, &plan->jobs)) {
-        exit_code = SIM_EXIT_BAD_SCENARIO;
-    }
-    sim_scenario_free(scenario);
+    exit_code = sim_hunt_read_files(words, &self->sets, self->files, &plan->jobs);
+    self->sets.set_count = 0; /* The drafts have them now. */
     return exit_code;
 }
 
 static int
 hunt_as_told(const SimOptions *options, const SimParts *merged)
 {
-    Hunt self = {.merged = merged, .next_seed = 1, .begun_us = g_get_monotonic_time()};
+    Hunt self = {.files = g_ptr_array_new_with_free_func(free_draft),
+                 .merged = merged,
+                 .next_seed = 1,
+                 .begun_us = g_get_monotonic_time()};
     SimSweepPlan plan = {0};
     uint64_t runs = NUMBER_MAX;
     g_autoptr(SimDraft) first = NULL;
     int exit_code = SIM_EXIT_USAGE;
 
     if (read_options(options, &self, &plan, &runs)) {
-        exit_code = read_file(sim_options_words(options), &self, &plan);
+        exit_code = read_files(sim_options_words(options), &self, &plan);
     }
     if (exit_code == SIM_EXIT_HELD) {
-        first = sim_hunt_draw(self.next_seed, self.size, self.file, &self.sets);
+        first = draw_number(&self, self.next_seed);
         exit_code = first == NULL ? SIM_EXIT_BAD_SCENARIO : SIM_EXIT_HELD;
     }
     if (first != NULL && sim_options_has(options, "print")) {
@@ -612,7 +605,7 @@ hunt_as_told(const SimOptions *options, const SimParts *merged)
                         : SIM_EXIT_IO;
     }
     sim_causes_clear(&self.causes);
-    sim_draft_free(self.file);
+    g_ptr_array_unref(self.files);
     return sim_exit_after_output("hunt", exit_code);
 }
 

@@ -4,6 +4,9 @@
 
 #include "phrase.h"
 
+#define SET_UP "cluster network clocks disk store workload"
+/* Faults are as long as the node timeout, and a file may set that to hours. */
+#define MUTATION_TIMEOUT_MAX_MS 15000u
 #define PROBE_MS 3000u
 #define MOVES_MS 15000u
 /* A replica lags for up to 3.5 node timeouts, and bulk clients fill the default backlog in 8 s.
@@ -61,15 +64,15 @@ sim_draw_each(SimDraw *self, const SimHuntRow *table,
 }
 
 static void
-keep_set_up(SimDraw *self, const SimDraft *file)
+keep_sections(SimDraw *self, const SimDraft *file, const char *names)
 {
-    static const char *const kept[] = {"cluster", "network", "clocks",
-                                       "disk",    "store",   "workload"};
+    g_auto(GStrv) keys = g_strsplit(names, " ", -1);
 
-    for (size_t i = 0; i < G_N_ELEMENTS(kept); i++) {
-        const SimDraft *section = sim_draft_find(file, kept[i]);
+    for (char **key = keys; *key != NULL; key++) {
+        const SimDraft *section = sim_draft_find(file, *key);
 
         if (section != NULL) {
+            sim_draft_remove(self->draft, *key);
             g_ptr_array_add(self->draft->children, sim_draft_copy(section));
         }
     }
@@ -257,13 +260,34 @@ forces_raft(const SimOverrides *sets)
 }
 
 static bool
+mutate(SimDraw *self, const SimDraft *file)
+{
+    const char *name = sim_draft_text(file, "scenario");
+    g_autofree char *source =
+        g_strconcat("a mutation of ", name != NULL ? name : "a file", NULL);
+
+    sim_draft_set(self->draft, "source", source);
+    keep_sections(self, file, "run " SET_UP " timeline chaos settle always finally");
+    if (!parse(self, NULL)) {
+        return false;
+    }
+    self->timeout_ms = MIN(self->timeout_ms, MUTATION_TIMEOUT_MAX_MS);
+    sim_draw_targets(self);
+    sim_draw_timeline(self);
+    return true;
+}
+
+static bool
 draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
 {
+    if (self->size == SIM_HUNT_MUTATE) {
+        return mutate(self, file);
+    }
     if (sets != NULL && sets->app != NULL) {
         return sim_draw_for_app(self, file, sets);
     }
     if (file != NULL) {
-        keep_set_up(self, file);
+        keep_sections(self, file, SET_UP);
     } else {
         self->traits |= forces_raft(sets) ? HUNT_RAFT : 0;
         sim_draw_cluster(self);

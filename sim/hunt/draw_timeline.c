@@ -159,8 +159,8 @@ draw_long_fault_ms(SimDraw *draw, unsigned least, unsigned most)
                : lasts_ms;
 }
 
-static unsigned
-draw_near_moment_ms(Timeline *self)
+unsigned
+sim_draw_near_moment_ms(Timeline *self)
 {
     SimTemplates *templates = &self->draw->templates;
     unsigned moment_ms = g_array_index(self->moments, unsigned,
@@ -251,7 +251,7 @@ draw_strike(Timeline *self)
 {
     SimDraw *draw = self->draw;
     g_autofree char *trigger = draw_trigger(self, 15);
-    unsigned at_ms = draw_near_moment_ms(self);
+    unsigned at_ms = sim_draw_near_moment_ms(self);
     unsigned lasts_ms = sim_templates_chance(&draw->templates, 50)
                             ? 1 + sim_draw_span_ms(draw, draw->timeout_ms)
                             : sim_draw_between_ms(draw, 25, 300);
@@ -510,12 +510,12 @@ draw_unattended(Timeline *self)
     sim_draw_narrow_operations(self);
     sim_draw_operations(self, "{1|2|2|3}", at_ms, lasts_ms);
     if (sim_templates_chance(templates, 40)) {
-        sim_draw_command(self, HUNT_DEPOSITION, "{primary}", draw_near_moment_ms(self),
+        sim_draw_command(self, HUNT_DEPOSITION, "{primary}", sim_draw_near_moment_ms(self),
                          lasts_ms, NULL);
     }
     trigger = draw_trigger(self, 25);
     sim_draw_command(self, HUNT_DEATH, "{{primary}|{primary}|{member}|{any-node}}",
-                     draw_near_moment_ms(self), 0, trigger);
+                     sim_draw_near_moment_ms(self), 0, trigger);
     draw->alone_ms = 5000 + 8 * draw->timeout_ms;
     draw->settle_ms =
         self->last_ms + sim_templates_number(templates, "{long}") + draw->alone_ms;
@@ -563,7 +563,7 @@ draw_routine(Timeline *self)
         g_array_append_val(self->moments, at_ms);
         sim_draw_operations(self, "{1|2|3|5}", at_ms, lasts_ms);
         sim_draw_command(self, HUNT_DEPARTURE, "{{primary}|{member}}",
-                         draw_near_moment_ms(self), lasts_ms, NULL);
+                         sim_draw_near_moment_ms(self), lasts_ms, NULL);
         at_ms = self->last_ms + lasts_ms + 1500 + 3 * draw->timeout_ms;
     }
     draw->settle_ms = self->last_ms + 2 * draw->timeout_ms;
@@ -586,7 +586,7 @@ draw_repeated_losses(Timeline *self, unsigned begin_ms)
 
         sim_draw_command(self, HUNT_MISHAP, "{loser}", at_ms, down_ms, NULL);
         for (unsigned k = sim_templates_number(templates, "{0|1|2|3}"); k > 0; k--) {
-            at_ms = draw_near_moment_ms(self);
+            at_ms = sim_draw_near_moment_ms(self);
             sim_draw_command(self, HUNT_DURING_REFILL, "{member}", MAX(at_ms, begin_ms),
                              down_ms, NULL);
         }
@@ -625,7 +625,7 @@ draw_mistakes(Timeline *self)
     sim_draw_command(self, HUNT_MISHAP, "{{primary}|{member}}", begin_ms, down_ms, NULL);
     for (unsigned i = sim_templates_number(templates, "{3|6|12|24}"); i > 0; i--) {
         SimHuntPart part = sim_templates_chance(templates, 75) ? HUNT_MISTAKE : HUNT_OPERATION;
-        unsigned at_ms = draw_near_moment_ms(self);
+        unsigned at_ms = sim_draw_near_moment_ms(self);
 
         sim_draw_command(self, part, "{{member}|{member}|{any-node}}", MAX(at_ms, begin_ms + 1),
                          down_ms, NULL);
@@ -664,6 +664,8 @@ sim_draw_timeline(SimDraw *draw)
         sim_draw_stale_disk(&self);
     } else if (draw->size == SIM_HUNT_REASSIGN) {
         sim_draw_reassignments(&self);
+    } else if (draw->size == SIM_HUNT_MUTATE) {
+        sim_draw_mutation(&self);
     } else {
         draw_episodes(&self);
     }
@@ -676,7 +678,9 @@ sim_draw_timeline(SimDraw *draw)
 
         sim_draw_append(draw, "timeline", text);
     }
-    sim_draw_closing(draw, closings, self.stops_leaver);
+    if (draw->size != SIM_HUNT_MUTATE) {
+        sim_draw_closing(draw, closings, self.stops_leaver);
+    }
     for (unsigned part = 0; part < HUNT_PARTS; part++) {
         g_ptr_array_unref(self.rows[part]);
     }

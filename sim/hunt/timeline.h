@@ -31,12 +31,17 @@ sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned
 unsigned sim_draw_span_ms(SimDraw *draw, unsigned most_ms);
 /* The bounds are in percent of the node timeout. */
 unsigned sim_draw_between_ms(SimDraw *draw, unsigned least, unsigned most);
+/* The result is at most a node timeout away from one of the moments. */
+unsigned sim_draw_near_moment_ms(Timeline *self);
 /* Replaces the operations by those of one or two features. Rare features get the same chance as
  * common ones. */
 void sim_draw_narrow_operations(Timeline *self);
 /* Operators give `count` commands, from `at_ms` on. In a full run their times count twice
  * among the moments at which faults strike. */
 void sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms);
+
+/* draw_mutation.c */
+void sim_draw_mutation(Timeline *self);
 
 /* draw_outdated.c */
 void sim_draw_reassignments(Timeline *self);

@@ -67,6 +67,20 @@ grep -q 'acknowledged write' out || complain "routine runs miss forget-at-once: 
 exits 1 --reassign --seed 1 --runs 25 --set replication=lww --set coordination=raft --plant added-unheld --shrink-runs 0 -o held
 grep -q 'at most one node serves' out || complain "--reassign misses added-unheld: $(cat out)"
 
+# The file holds in spite of the plant, and a mutation of it does not. Its deadline is dropped.
+cat mine.yaml - >near.yaml <<'EOT'
+timeline:
+  - 1s: cut n1 <-> n2 for 100ms
+eventually:
+  - within 10ms of 2s: all slots served
+EOT
+"$orrery" run -q --plant no-fencing near.yaml >out || complain "near.yaml fails by itself: $(cat out)"
+exits 1 --mutate near.yaml --runs 60 --plant no-fencing --shrink-runs 0 -o mutated
+grep -q 'cut n1 <-> n2 for 100ms' mutated/*-drawn.yaml || complain "--mutate drops the timeline"
+exits 0 --mutate near.yaml mine.yaml --runs 30
+exits 64 --mutate
+exits 64 --mutate --small near.yaml
+
 # The result does not depend on the number of processes, and shards share the seeds.
 failures() { "$orrery" hunt mine.yaml --runs 60 --plant no-fencing --shrink-runs 0 --json "$@" | grep -o '"seed":[0-9]*'; }
 failures -j 1 >one
