@@ -303,9 +303,11 @@ orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *new
         orr_lww_end_fields(self, &item->name, end, end);
     } else if (!overwrites(news, ours)) {
         /* Only the writer of an expiry knows that it has not renewed it since. But it may have
-         * dropped a value that is stable here, and then corrects nothing. */
-        if ((is_own(self, &latest) || orr_marks_have(self->stable, &latest) ||
-             orr_marks_have(self->floor, &latest)) &&
+         * evicted the value, or dropped one that is stable here, and then corrects nothing. */
+        const Peer *writer = orr_lww_find_peer(self, &latest.node);
+
+        if ((is_own(self, &latest) || (writer != NULL && writer->has_evicted) ||
+             orr_marks_have(self->stable, &latest) || orr_marks_have(self->floor, &latest)) &&
             has_later_life(self, news, ours, end)) {
             (void)orr_lww_read_current(self, &item->name);
         }

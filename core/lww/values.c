@@ -397,6 +397,12 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
         orr_lww_forget_refills(self);
         return true; /* evicted */
     }
+    /* The sender may not know yet that all members have had this expired value, and would mix
+     * it with the next life. So the member that has evicted it takes it back, and ends it. */
+    if (source->wanted && self->cache.evicted && item->digest == 0 && lww_has_value(news) &&
+        !orr_lww_is_within(self->floor, news)) {
+        return false;
+    }
     return is_outlived(self, &item->name, news, &item->value);
 }
 

@@ -175,7 +175,48 @@ test_a_transaction_fetches_all_keys_or_fails(void)
     }
 }
 
+/* Nodes 1 and 2 do not know that the other has the old counter. Only node 0 could end its life,
+ * and has evicted it. */
+static void
+check_next_life_after_eviction(bool can_fetch)
+{
+    Box *box = boot(1, lww_settings());
+
+    box_cut(box, 1, 2, true);
+    (void)say(box, 0, "INCRBY n 50;PEXPIRE n 2000");
+    box_run(box, 3 * SECOND);
+    evict(box, 0, "n");
+    box_run(box, SECOND);
+    if (!can_fetch) {
+        isolate(box, 0);
+    }
+    T_STR_EQ(await(box, 0, "INCRBY n 7", ""), "7");
+    T_STR_EQ(say(box, 0, "EXPIRE n 900"), "1");
+    box_heal(box);
+    box_cut(box, 1, 2, true);
+    box_run(box, 3 * SECOND);
+
+    T_STR_EQ(say(box, 1, "GET n"), "7");
+    heal(box);
+    T_EVERYWHERE(box, "GET n", "7");
+    box_free(box);
+}
+
+static void
+test_an_evicted_counter_stays_expired(void)
+{
+    check_next_life_after_eviction(true);
+}
+
+static void
+test_an_evicted_counter_stays_expired_without_a_fetch(void)
+{
+    check_next_life_after_eviction(false);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_evicted_counter_stays_expired),
+    TEST(test_an_evicted_counter_stays_expired_without_a_fetch),
     TEST(test_a_part_stays_hidden_without_an_answer),
     TEST(test_a_part_without_an_expiry_stays_hidden),
     TEST(test_another_member_completes_a_part),
