@@ -51,7 +51,7 @@ set_unsaved(OrrNode *node, bool lacks_assignment)
 void
 orr_node_note_lost_slots(OrrNode *node)
 {
-    if (node->era.kind->merges) {
+    if (node->era.kind->merges || orr_replication_kind(&node->config.settings)->merges) {
         node->saved.needed.count++;
         set_unsaved(node, node->saved.lacks_assignment);
     }

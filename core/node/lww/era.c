@@ -501,6 +501,11 @@ may_begin_era(OrrNode *node, OrrEffects *out)
     OrrLwwInside *self = node->lww.inside;
     OrrMapChange next = {.type = ORR_MAP_ERA, .era.number = self->era.number + 1};
 
+    /* Under lww a node serves the slots of its disk at once after a restart. */
+    if (orr_lww_compares_slots(node) && orr_lww_stored_slots(node) == 0) {
+        self->obstacle = "the slots are being stored";
+        return false;
+    }
     if (self->allowed != next.era.number &&
         orr_map_propose(node, &next, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         self->obstacle = "the cluster has not agreed to the change";
