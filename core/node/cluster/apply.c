@@ -1,5 +1,6 @@
 #include "node/cluster/apply.h"
 
+#include "base/like.h"
 #include "membership/members.h"
 #include "node/internal.h"
 
@@ -101,6 +102,19 @@ apply_primary(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 
 /* Slots */
 
+/* Moves do not wait for a forgotten replica. Without a Raft log, one that was away for a whole
+ * ban may never learn of it, because the voters do not store that a ban has ended. */
+static bool
+may_have_missed_ban(const OrrNode *node)
+{
+    const OrrContext *context = &node->context;
+
+    return node->life == ORR_LIFE_UP && !context->members->voters_named &&
+           !orr_imitates(context->settings) && !orr_node_is_primary(node) &&
+           !node->era.kind->merges && context->in_sync_ns >= 0 &&
+           node->now.mono_ns - context->in_sync_ns >= context->settings->forget_ns;
+}
+
 static void
 apply_claim(OrrNode *node, const OrrSlotsRecord *claim, const OrrMapChange *change,
             OrrEffects *out)
@@ -128,6 +142,8 @@ apply_claim(OrrNode *node, const OrrSlotsRecord *claim, const OrrMapChange *chan
         orr_id_equal(&claim->shard, own) || orr_slotmap_count(context->slotmap, own) != owned;
     if (orr_slotmap_count(context->slotmap, own) < owned) {
         orr_node_note_lost_slots(node);
+    } else if (orr_id_equal(&claim->shard, own) && may_have_missed_ban(node)) {
+        orr_node_note_exclusion(node);
     }
     if (node->role.strays && orr_node_leads(node)) {
         orr_node_drop_strays(node, out);
