@@ -298,6 +298,18 @@ answer_bumped(OrrNode *node, uint64_t client, const OrrMapChange *change, const 
     orr_client_reply_later(node, client, orr_bytes_of_string(text));
 }
 
+/* "Forced epochs" in lease.h needs all voters and mates, and the disk may lack some. */
+static bool
+may_lack_members(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    return !members->voters_named &&
+           (members->voters_once > 0 ||
+            (node->context.rebooted && !orr_detector_synced(node->detector) &&
+             !orr_node_is_alone(node)));
+}
+
 void
 orr_cluster_bumpepoch(OrrCommandContext *context)
 {
@@ -314,6 +326,12 @@ orr_cluster_bumpepoch(OrrCommandContext *context)
         /* A new epoch would make this node's data newer than those of its replicas. */
         orr_reply_error(context->reply, "ERR A replica may have newer data than this primary: "
                                         "see serving_waits_because in INFO replication");
+        return;
+    }
+    if (is_forced && orr_node_is_primary(node) && may_lack_members(node)) {
+        orr_reply_error(
+            context->reply,
+            "TRYAGAIN This node has restarted, and has yet to hear from the others");
         return;
     }
     orr_cluster_trace_admin(context);

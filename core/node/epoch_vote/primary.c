@@ -241,6 +241,16 @@ is_preferred(const OrrNode *node, const OrrShard *shard, const OrrShardRecord *r
     return orr_id_compare(&record->primary, &shard->primary) < 0;
 }
 
+/* This node has yielded to a twin with more data, and a third node returns its own claim. */
+static bool
+is_yielded_claim(const OrrNode *node, const OrrShard *shard, const OrrShardRecord *record)
+{
+    const OrrMember *twin = orr_members_primary_of(node->context.members, shard);
+
+    return orr_id_equal(&record->primary, &orr_node_self(node)->id) && twin != NULL &&
+           twin->offset > node->context.offset;
+}
+
 static void
 on_same_epoch(OrrNode *node, const OrrFact *fact, OrrEffects *out)
 {
@@ -249,7 +259,7 @@ on_same_epoch(OrrNode *node, const OrrFact *fact, OrrEffects *out)
 
     if (shard == orr_node_self(node)->shard && orr_node_is_primary(node)) {
         on_collision(node, record, true, out);
-    } else if (is_preferred(node, shard, record)) {
+    } else if (is_preferred(node, shard, record) && !is_yielded_claim(node, shard, record)) {
         override(node, record, out);
         orr_gossip_tell(node->context.gossip, fact);
     } else {
