@@ -256,6 +256,36 @@ probe_mates(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
     }
 }
 
+static bool
+has_heard_all_voters(const OrrMembers *members)
+{
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member != members->self && member->pulse_at == 0 &&
+            orr_members_is_voter(members, member)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void
+settle_voters(OrrDetector *detector, OrrTime now_ns)
+{
+    OrrMembers *members = detector->context->members;
+    bool was_settled = orr_members_is_settled(members);
+
+    if (detector->synced) {
+        orr_members_watch_seats(members);
+    }
+    orr_members_firm_up(members, now_ns, detector->context->lease_length.longest_ns);
+    if (!detector->knows_new_voters && orr_members_is_settled(members)) {
+        detector->knows_new_voters =
+            !was_settled || (members->seats_watched && has_heard_all_voters(members));
+    }
+}
+
 static void
 tick(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
 {
@@ -266,10 +296,7 @@ tick(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
     if (orr_watches_slowness(detector->context->settings)) {
         watch_all(members); /* how slow somebody is shows without any silence */
     }
-    if (detector->synced) {
-        orr_members_watch_seats(members);
-    }
-    orr_members_firm_up(members, now_ns, detector->context->lease_length.longest_ns);
+    settle_voters(detector, now_ns);
     if (detector->hooks != NULL) {
         detector->hooks->tick(detector->owner, now_ns, out);
     } else { /* without leases a changed timeout applies at once */

@@ -30,6 +30,9 @@ struct OrrDetector {
     uint64_t accused_in;    /* its incarnation then */
     OrrTime settled_at;     /* when a peer last said that its voters are settled */
     bool synced;
+    /* The disk does not say which of the other voters are new. This is set once the node has
+     * learned that again, and only then does it report its voters as settled. */
+    bool knows_new_voters;
 };
 
 /* verdict.c */

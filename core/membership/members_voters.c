@@ -231,6 +231,11 @@ orr_members_agree(const OrrMembers *members, OrrElectorTest *test, const void *c
         yes_now += agrees && elector.now;
         yes_before += agrees && elector.before;
     }
+    /* In a new cluster nobody has voted before, and the first primary may have its lease from
+     * any two voters that it knew. */
+    if (before == 0 && all_vote(members) && !members->voters_named && yes + 1 < count) {
+        return false;
+    }
     return yes > count / 2 && yes_now > now / 2 && (before == 0 || yes_before > before / 2);
 }
 

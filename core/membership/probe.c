@@ -13,6 +13,17 @@
 /* Under lww the offset does not grow, and is 1 also for a shard without data. */
 #define FILLED_BY_LWW 2u
 
+/* Only where all members vote does a peer take this as a word about new voters. */
+static bool
+has_settled_voters(const OrrDetector *detector)
+{
+    const OrrMembers *members = detector->context->members;
+
+    return orr_members_is_settled(members) &&
+           (detector->knows_new_voters || members->voters_named ||
+            !orr_members_vote_in_person(members));
+}
+
 static void
 fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
 {
@@ -31,9 +42,9 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     if (context->has_unsaved_slots) {
         pulse->slots_digest = ~pulse->slots_digest;
     }
-    pulse->voters_state = context->has_new_voters                    ? ORR_VOTERS_ON_TRIAL
-                          : orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED
-                                                                     : ORR_VOTERS_CHANGING;
+    pulse->voters_state = context->has_new_voters        ? ORR_VOTERS_ON_TRIAL
+                          : has_settled_voters(detector) ? ORR_VOTERS_SETTLED
+                                                         : ORR_VOTERS_CHANGING;
     if (!orr_members_vote_in_person(context->members) &&
         orr_members_max_seats(context->members) != ORR_SEATS_IMPLIED) {
         pulse->max_seats = (uint16_t)orr_members_max_seats(context->members);
@@ -357,6 +368,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                              pulse->voters_state == ORR_VOTERS_SETTLED);
     if (pulse->voters_state == ORR_VOTERS_SETTLED && !members->voters_named) {
         detector->settled_at = now_ns;
+        detector->knows_new_voters |= same_members && members->seats_watched;
     }
     peer->probe.same_map_at = same_members && same_slots ? now_ns : peer->probe.same_map_at;
     peer->probe.had_same_slots |= same_slots;

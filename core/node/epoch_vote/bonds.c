@@ -105,6 +105,10 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
     bonds_of(node)->forgotten_saved = members->count - members->counting;
     bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
     bonds_of(node)->new_voter_saved = saved->new_voter;
+    if (saved->boots == 0 && orr_members_is_new_voter(members)) {
+        bonds_of(node)->new_voter_saved = true;
+        put_voters(node, 0); /* It is stored with the identity, or the next boot lacks it. */
+    }
     /* A limit that changes the voters is stored when its trial ends, and any other one now. */
     if (saved->voters > 0 && !orr_node_has_new_max_voters(node, saved)) {
         put_voters(node, saved->voters);
