@@ -231,9 +231,9 @@ orr_members_agree(const OrrMembers *members, OrrElectorTest *test, const void *c
         yes_now += agrees && elector.now;
         yes_before += agrees && elector.before;
     }
-    /* In a new cluster nobody has voted before, and the first primary may have its lease from
-     * any two voters that it knew. */
-    if (before == 0 && all_vote(members) && !members->voters_named && yes + 1 < count) {
+    /* The voters that disagree may have settled their own admission, and know no other new
+     * voter. They must not be a majority then. A single node never serves a new cluster. */
+    if (all_vote(members) && !members->voters_named && count - yes > MAX(yes_before, 1)) {
         return false;
     }
     return yes > count / 2 && yes_now > now / 2 && (before == 0 || yes_before > before / 2);

@@ -184,12 +184,23 @@ lacks_slots_of_member(const OrrNode *node)
     return false;
 }
 
+/* The node has restarted just after it joined. Its disk names the primary, but no members. */
+static bool
+has_lost_first_members(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    const OrrShard *shard = orr_node_self(node)->shard;
+
+    return node->saved.voters == 0 && node->context.rebooted && !members->voters_named &&
+           shard->epoch > 0 && orr_members_find(members, &shard->primary) == NULL;
+}
+
 /* Nodes that have lost their disks behind a cut know only each other, and would take themselves
  * for the majority. */
 bool
 orr_node_knows_minority(const OrrNode *node)
 {
-    return orr_node_awaits_seeds(node) ||
+    return orr_node_awaits_seeds(node) || has_lost_first_members(node) ||
            (node->context.is_recovering &&
             orr_members_is_voter(node->context.members, orr_node_self(node))) ||
            ((may_be_replaced(node) || is_new_replica(node)) &&
