@@ -79,7 +79,8 @@ orr_epoch_vote_will_last(const EpochVote *self, OrrTime now_ns)
     const OrrMembers *members = self->base.context->members;
 
     return (self->flags & ORR_VOTE_CONSENT) != 0 ||
-           (has_old_votes(self, now_ns) && outweighs_removed(self) &&
+           (!self->base.context->knows_minority && has_old_votes(self, now_ns) &&
+            outweighs_removed(self) &&
             (orr_members_is_settled(members) || orr_members_agree(members, has_granted, self)));
 }
 

@@ -184,15 +184,24 @@ lacks_slots_of_member(const OrrNode *node)
     return false;
 }
 
+static bool
+lacks_own_primary(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+
+    return shard->epoch > 0 && orr_members_find(node->context.members, &shard->primary) == NULL;
+}
+
 /* The node has restarted just after it joined. Its disk names the primary, but no members. */
 static bool
 has_lost_first_members(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
-    const OrrShard *shard = orr_node_self(node)->shard;
 
-    return node->saved.voters == 0 && node->context.rebooted && !members->voters_named &&
-           shard->epoch > 0 && orr_members_find(members, &shard->primary) == NULL;
+    return node->context.rebooted && !members->voters_named &&
+           (node->saved.voters == 0 || members->voters_once > 0 ||
+            orr_members_is_new_voter(members)) &&
+           lacks_own_primary(node);
 }
 
 /* Nodes that have lost their disks behind a cut know only each other, and would take themselves

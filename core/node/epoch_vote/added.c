@@ -422,7 +422,8 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
         orr_vote_state(node)->added_stored_at = node->now.mono_ns;
         probe_awaited(node, out);
     }
-    has_waited = (knows_members && !has_rival(node) && !must_outbid_later(node)) ||
+    has_waited = (knows_members && !orr_node_knows_minority(node) && !has_rival(node) &&
+                  !must_outbid_later(node)) ||
                  is_served_by_primary(node) ||
                  (has_lease && node->now.mono_ns >= orr_vote_state(node)->added_until);
     if (has_waited && outbid_silent_rivals(node, out)) {
