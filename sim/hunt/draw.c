@@ -265,9 +265,15 @@ mutate(SimDraw *self, const SimDraft *file)
     const char *name = sim_draft_text(file, "scenario");
     g_autofree char *source =
         g_strconcat("a mutation of ", name != NULL ? name : "a file", NULL);
+    g_autofree char *text = NULL;
 
     sim_draft_set(self->draft, "source", source);
     keep_sections(self, file, "run " SET_UP " timeline chaos settle always finally");
+    text = sim_draft_write(self->draft, true);
+    if (strstr(text, "spare") == NULL && sim_templates_chance(&self->templates, 25)) {
+        sim_draft_set(sim_draw_section(self->draft, "cluster", CONFIG_NODE_MAP), "spares",
+                      "spare1 spare2");
+    }
     if (!parse(self, NULL)) {
         return false;
     }

@@ -28,6 +28,9 @@ static const SimHuntRow nudges[] = {
     {3, "isolate {node} with its clients  for {lasts}", 0, 0, 0, NULL},
     {2, "pause {node}  for {lasts}", 0, 0, 0, NULL},
     {2, "disk slow {node} sync 200ms  for {lasts}", 0, 0, HUNT_SLOW_DISK, NULL},
+    {12, "join {{spare}|{spares}} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
+    {6, "power off {spare}  restart after 0s", HUNT_SPARES, 0, HUNT_POWER, NULL},
+    {4, "failover {spare}", HUNT_SPARES, 0, 0, NULL},
     {0},
 };
 
