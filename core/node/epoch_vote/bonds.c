@@ -182,6 +182,15 @@ end_voters_change(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* A stored number of voters says that the node has found its cluster. Where all members vote, a
+ * new node would count itself, and other new ones. */
+static bool
+has_yet_to_join(const OrrNode *node)
+{
+    return node->saved.voters == 0 && orr_node_has_other_seeds(node) && node->meets.count > 0 &&
+           orr_slotmap_uncovered(node->context.slotmap) == ORR_SLOT_COUNT;
+}
+
 /* How many voters there are is kept, so that a restart with an older list of them does not take
  * a few for the majority. More of them goes to disk at once where that is cheap; fewer only
  * when this node knows what the others know. */
@@ -205,7 +214,7 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
         members->voters_once = 0;
         members->voters_change++;
     }
-    counts = (more || fewer) && voters > 0 &&
+    counts = (more || fewer) && voters > 0 && !has_yet_to_join(node) &&
              !(voters == 1 && orr_node_is_part_of_more(node)) &&
              !orr_node_knows_minority(node) && !node->context.is_recovering;
     if (counts || is_new != bonds_of(node)->new_voter_saved) {
