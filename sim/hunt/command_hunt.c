@@ -95,13 +95,19 @@ free_draft(gpointer draft)
     sim_draft_free(draft);
 }
 
-static SimDraft *
-draw_number(const Hunt *self, uint64_t number)
+/* Seed 1 takes the first file. The result is NULL if there is none. */
+static const SimDraft *
+file_of(const Hunt *self, uint64_t number)
 {
     guint count = self->files->len;
 
-    return sim_hunt_draw(number, self->size,
-                         count == 0 ? NULL : self->files->pdata[number % count], &self->sets);
+    return count == 0 ? NULL : self->files->pdata[(number + count - 1) % count];
+}
+
+static SimDraft *
+draw_number(const Hunt *self, uint64_t number)
+{
+    return sim_hunt_draw(number, self->size, file_of(self, number), &self->sets);
 }
 
 /* ---- one run, in a process of its own, which frees nothing */
@@ -208,7 +214,7 @@ verdict_of(const SimReason *reason)
 }
 
 static void
-print_failure_json(const SimSweepSeed *run, const SimCause *cause)
+print_failure_json(const SimSweepSeed *run, const SimCause *cause, const char *source)
 {
     const SimReason *reason =
         run->result != NULL ? &((const Outcome *)run->result)->reason : &cause->reason;
@@ -221,6 +227,9 @@ print_failure_json(const SimSweepSeed *run, const SimCause *cause)
     cli_json_text(json, "note", reason->note);
     cli_json_uint(json, "cause", cause->runs[0]);
     cli_json_text(json, "file", cause->path);
+    if (source != NULL) {
+        cli_json_text(json, "source", source);
+    }
     cli_json_print(json, stdout);
 }
 
@@ -277,10 +286,13 @@ on_run(const SimSweepSeed *run, void *context)
     self->worst = cause->path == NULL ? SIM_EXIT_IO : self->worst;
     clear_progress(self);
     if (self->json) {
-        print_failure_json(run, cause);
+        print_failure_json(run, cause, sim_draft_text(drawn, "source"));
     } else if (cause->count == 1 && !self->quiet && cause->path != NULL) {
         g_autofree char *command = sim_causes_command(&self->causes, cause);
 
+        if (self->size == SIM_HUNT_MUTATE) {
+            printf("    a mutation of %s\n", sim_draft_text(drawn, "source"));
+        }
         printf("    %s\n", command);
     }
     fflush(stdout);

@@ -259,16 +259,27 @@ forces_raft(const SimOverrides *sets)
     return false;
 }
 
+static void
+drop_rules_of_variants(SimDraft *rules)
+{
+    for (guint i = rules == NULL ? 0 : rules->children->len; i-- > 0;) {
+        const SimDraft *rule = sim_draft_at(rules, i);
+
+        if (rule->kind == CONFIG_NODE_MAP && rule->children->len > 0 &&
+            g_str_has_prefix(sim_draft_at(rule, 0)->key, "variant")) {
+            g_ptr_array_remove_index(rules->children, i);
+        }
+    }
+}
+
 static bool
 mutate(SimDraw *self, const SimDraft *file)
 {
-    const char *name = sim_draft_text(file, "scenario");
-    g_autofree char *source =
-        g_strconcat("a mutation of ", name != NULL ? name : "a file", NULL);
     g_autofree char *text = NULL;
 
-    sim_draft_set(self->draft, "source", source);
-    keep_sections(self, file, "run " SET_UP " timeline chaos settle always finally");
+    keep_sections(self, file, "source run " SET_UP " timeline chaos settle always finally");
+    drop_rules_of_variants(sim_draft_find(self->draft, "always"));
+    drop_rules_of_variants(sim_draft_find(self->draft, "finally"));
     text = sim_draft_write(self->draft, true);
     if (strstr(text, "spare") == NULL && sim_templates_chance(&self->templates, 25)) {
         sim_draft_set(sim_draw_section(self->draft, "cluster", CONFIG_NODE_MAP), "spares",

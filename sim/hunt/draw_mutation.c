@@ -15,7 +15,9 @@
     "^(at most one|epochs never|committed entries|the data model|no stamp|"                    \
     "every conflict|sums agree|" LISTING_RULES ")"
 /* With these words an operator or a machine may break a premise of single ownership. */
-#define OVERRIDES "takeover|forget|leave|reset|losing (disk|id)|fsync lies|(?<!wall) jump|drift"
+#define OVERRIDES                                                                              \
+    "failover .*takeover|^forget |^leave |cluster (forget|reset)|losing (disk|id)|"            \
+    "^fsync lies|^clock .*(?<!wall) jump|drift .*(\\d{5}ppm|%)"
 
 /* These commands are short, so that the rest of the timeline still reaches its state. */
 static const SimHuntRow nudges[] = {
@@ -85,15 +87,40 @@ add_rule(SimDraw *draw, const char *rule)
     }
 }
 
+static bool
+has_fault(const SimDraw *draw, const char *pattern)
+{
+    return section_matches(draw, "timeline", pattern) ||
+           section_matches(draw, "chaos", pattern) || section_matches(draw, "clocks", pattern);
+}
+
+static bool
+syncs_each_write(const SimDraw *draw)
+{
+    return (draw->traits & HUNT_UNSYNCED) == 0 && !has_fault(draw, "appendfsync");
+}
+
+/* An added cut may leave a write with one copy. No ledger can list it if that copy goes. */
+static bool
+may_lose_only_copy(const SimDraw *draw)
+{
+    return has_fault(draw, "losing (data|disk|id)|^fsync lies|^leave ") ||
+           (!syncs_each_write(draw) &&
+            has_fault(draw, "^power off|^tear |tearing|losing unsynced|^disk "));
+}
+
 static void
 choose_rules(SimDraw *draw)
 {
     filter(draw->draft, "always", RULES, true);
     filter(draw->draft, "finally", RULES, true);
+    if (may_lose_only_copy(draw)) {
+        filter(draw->draft, "always", LISTING_RULES, false);
+        filter(draw->draft, "finally", LISTING_RULES, false);
+    }
     filter(draw->draft, "timeline", "^expect ", false);
     add_rule(draw, "at most one vote per voter and epoch");
-    if ((draw->traits & HUNT_LOWEST_ID) == 0 && !section_matches(draw, "timeline", OVERRIDES) &&
-        !section_matches(draw, "chaos", OVERRIDES)) {
+    if ((draw->traits & HUNT_LOWEST_ID) == 0 && !has_fault(draw, OVERRIDES)) {
         add_rule(draw, "at most one node serves writes of a slot");
         if ((draw->traits & HUNT_CLIENTS) != 0) {
             add_rule(draw, "the data model explains every answer and the final data");
@@ -118,15 +145,11 @@ checks_ledger(const SimDraw *draw)
            section_matches(draw, "finally", LISTING_RULES);
 }
 
-/* A ledger cannot list a write that has reached no disk. */
 static uint64_t
 harmless_traits(const SimDraw *draw)
 {
-    bool syncs =
-        (draw->traits & HUNT_UNSYNCED) == 0 && !section_matches(draw, "timeline", "fsync");
-
     return HUNT_PLANS | HUNT_KEY_MOVES |
-           (syncs || !checks_ledger(draw) ? HUNT_POWER | HUNT_SLOW_DISK : 0);
+           (syncs_each_write(draw) || !checks_ledger(draw) ? HUNT_POWER | HUNT_SLOW_DISK : 0);
 }
 
 /* Each duration in a command, such as that of `for`, ends at a moment, too. */
@@ -246,10 +269,11 @@ sim_draw_mutation(Timeline *self)
     SimDraw *draw = self->draw;
     const SimScenario *file = draw->cluster;
     g_autoptr(GPtrArray) own_rows = g_ptr_array_new();
-    uint64_t harmless = harmless_traits(draw);
+    uint64_t harmless = 0;
     unsigned any_ms = sim_templates_below(&draw->templates, 1 + milliseconds(file->run_ns) / 2);
 
     choose_rules(draw);
+    harmless = harmless_traits(draw);
     aim_moves(draw);
     for (const SimHuntRow *row = nudges; row->weight != 0; row++) {
         g_ptr_array_add(own_rows, (gpointer)(uintptr_t)row);

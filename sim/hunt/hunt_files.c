@@ -52,6 +52,9 @@ sim_hunt_read_files(char *const *words, const SimOverrides *sets, GPtrArray *dra
             fprintf(stderr, "%s: %s%s\n", *path, paths[1] != NULL ? "skipped: " : "",
                     obstacle_of(scenario));
         } else if (sim_fits_memory(scenario, jobs)) {
+            g_autofree char *name = g_filename_display_name(*path);
+
+            sim_draft_set(draft, "source", name);
             g_ptr_array_add(drafts, g_steal_pointer(&draft));
         } else {
             exit_code = SIM_EXIT_BAD_SCENARIO;

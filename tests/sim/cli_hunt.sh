@@ -73,10 +73,14 @@ timeline:
   - 1s: cut n1 <-> n2 for 100ms
 eventually:
   - within 10ms of 2s: all slots served
+variants: {all: voters=all}
+always:
+  - variant all: epochs never go down
 EOT
 "$orrery" run -q --plant no-fencing near.yaml >out || complain "near.yaml fails by itself: $(cat out)"
 exits 1 --mutate near.yaml --runs 60 --plant no-fencing --shrink-runs 0 -o mutated
 grep -q 'cut n1 <-> n2 for 100ms' mutated/*-drawn.yaml || complain "--mutate drops the timeline"
+grep -q 'a mutation of near.yaml' out || complain "--mutate does not name the file: $(cat out)"
 exits 0 --mutate near.yaml mine.yaml --runs 30
 exits 64 --mutate
 exits 64 --mutate --small near.yaml
