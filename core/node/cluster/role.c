@@ -184,8 +184,8 @@ lacks_slots_of_member(const OrrNode *node)
     return false;
 }
 
-static bool
-lacks_own_primary(const OrrNode *node)
+bool
+orr_node_lacks_own_primary(const OrrNode *node)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
 
@@ -201,7 +201,7 @@ has_lost_first_members(const OrrNode *node)
     return node->context.rebooted && !members->voters_named &&
            (node->saved.voters == 0 || members->voters_once > 0 ||
             orr_members_is_new_voter(members)) &&
-           lacks_own_primary(node);
+           orr_node_lacks_own_primary(node);
 }
 
 /* Nodes that have lost their disks behind a cut know only each other, and would take themselves

@@ -101,6 +101,7 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
     orr_members_restore_departed(members, departed, saved->departed.size / sizeof(OrrId));
     members->departures_kept = members->departures;
     members->voters_once = saved->voters;
+    bonds_of(node)->lacked_members = members->count < saved->voters;
     bonds_of(node)->departures_saved = members->departures;
     bonds_of(node)->forgotten_saved = members->count - members->counting;
     bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
@@ -135,12 +136,15 @@ is_known(const OrrMembers *members, const OrrShard *shard)
  * without slots, a member that was forgotten. That somebody else knows no more than this node
  * proves nothing: it may have restarted, too. */
 static bool
-knows_as_many(const OrrMembers *members)
+knows_as_many(const OrrNode *node)
 {
+    const OrrMembers *members = node->context.members;
     size_t known = 0;
 
     if (members->settings->voters == ORR_VOTERS_ALL) {
-        return members->count >= members->voters_once; /* with the forgotten */
+        /* The count includes forgotten members. Newcomers alone must not make it up. */
+        return members->count >= members->voters_once &&
+               !(bonds_of(node)->lacked_members && orr_node_lacks_own_primary(node));
     }
     for (size_t i = 0; i < members->shard_count && known < members->voters_once; i++) {
         known += is_known(members, members->shards[i]);
@@ -182,6 +186,23 @@ end_voters_change(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* An operator may stop the next voter at once, so a change must not wait for a heartbeat. Many
+ * voters do not depend on one. */
+static void
+tell_voters(OrrNode *node, OrrTime now_ns, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t count = orr_members_electors(members);
+
+    for (uint32_t i = 0; i < count && count <= VOTERS_TOLD; i++) {
+        OrrMember *voter = orr_members_elector(members, i).member;
+
+        if (voter != NULL && voter != members->self && orr_member_answers(voter)) {
+            orr_detector_probe(node->detector, now_ns, voter, out);
+        }
+    }
+}
+
 /* A stored number of voters says that the node has found its cluster. Where all members vote, a
  * new node would count itself, and other new ones. */
 static bool
@@ -210,7 +231,7 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
         end_voters_change(node, out);
         return;
     }
-    if (members->voters_once > 0 && knows_as_many(members)) {
+    if (members->voters_once > 0 && knows_as_many(node)) {
         members->voters_once = 0;
         members->voters_change++;
     }
@@ -223,22 +244,10 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
         put_voters(node, node->saved.voters);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
-}
-
-/* An operator may stop the next voter at once, so a change must not wait for a heartbeat. Many
- * voters do not depend on one. */
-static void
-tell_voters(OrrNode *node, OrrTime now_ns, OrrEffects *out)
-{
-    const OrrMembers *members = node->context.members;
-    uint32_t count = orr_members_electors(members);
-
-    for (uint32_t i = 0; i < count && count <= VOTERS_TOLD; i++) {
-        OrrMember *voter = orr_members_elector(members, i).member;
-
-        if (voter != NULL && voter != members->self && orr_member_answers(voter)) {
-            orr_detector_probe(node->detector, now_ns, voter, out);
-        }
+    if (members->settings->voters == ORR_VOTERS_ALL && members->fresh_seats > 0 &&
+        !members->voters_named && bonds_of(node)->seats_told != members->seats_change) {
+        bonds_of(node)->seats_told = members->seats_change;
+        tell_voters(node, node->now.mono_ns, out);
     }
 }
 
