@@ -201,6 +201,14 @@ votes_now(SimWorld *world, const SimHost *host)
                                : host->view.votes && host->process != SIM_PROCESS_ABSENT;
 }
 
+/* A spare counts among the primaries once it leads a shard of the file. */
+static bool
+is_in_named_shard(const SimWorld *world, const OrrNodeView *view)
+{
+    return sim_roster_index(world->names, SIM_ROSTER_SHARD, &view->shard) <
+           world->scenario->shard_count;
+}
+
 static bool
 matches(SimWorld *world, const SimTarget *target, const SimHost *host)
 {
@@ -208,7 +216,8 @@ matches(SimWorld *world, const SimTarget *target, const SimHost *host)
 
     switch (target->kind) {
     case SIM_TARGET_PRIMARIES:
-        return view != NULL && view->role == ORR_ROLE_PRIMARY && host->spec->shard != SIM_NONE;
+        return view != NULL && view->role == ORR_ROLE_PRIMARY &&
+               (host->spec->shard != SIM_NONE || is_in_named_shard(world, view));
     case SIM_TARGET_ALL_REPLICAS:
         return view != NULL && view->role == ORR_ROLE_REPLICA;
     case SIM_TARGET_FORGOTTEN:
