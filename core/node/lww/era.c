@@ -514,6 +514,14 @@ may_begin_era(OrrNode *node, OrrEffects *out)
     return true;
 }
 
+/* The Raft log names a successor while the old primary may still serve async writes. */
+static bool
+has_predecessor_stopped(OrrNode *node)
+{
+    return !node->context.members->voters_named ||
+           orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns;
+}
+
 static void
 change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
@@ -538,8 +546,8 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             follow_era(node, out);
         }
     } else if (orr_node_is_primary(node) && has_agreed(self)) {
-        if (may_convert(node) && orr_prepare_obstacle(node) == NULL &&
-            may_begin_era(node, out)) {
+        if (has_predecessor_stopped(node) && may_convert(node) &&
+            orr_prepare_obstacle(node) == NULL && may_begin_era(node, out)) {
             begin_era(node, out);
         }
     } else if (self->begins_alone) {
