@@ -318,8 +318,9 @@ orr_members_note_knowing(OrrMembers *members, OrrMember *peer, bool same_members
     if (same_members && (all_vote(members) || same_slots)) {
         peer->seats_known = members->seats_change;
     }
-    if (settled && !members->voters_named && same_members && same_slots &&
-        !orr_members_is_settled(members)) {
+    /* A readmitted voter has missed its own removal, so its word does not count. */
+    if (settled && !(all_vote(members) && peer->fresh_vote) && !members->voters_named &&
+        same_members && same_slots && !orr_members_is_settled(members)) {
         clear_departed(members);
         if (all_vote(members)) { /* nodes of 78bfeee may have new voters and not say so */
             clear_fresh(members);
