@@ -577,6 +577,14 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 
 /* Serving */
 
+/* A node without its disk has the slots of its configuration, which may have moved since. */
+static bool
+may_have_old_slots(const OrrNode *node)
+{
+    return !node->context.members->voters_named && node->config.slot_range_count > 0 &&
+           !orr_detector_synced(node->detector) && !orr_node_is_alone(node);
+}
+
 /* Only a mate that the machine itself has heard in this era counts as a source. */
 static void
 end_filling(OrrNode *node, OrrEffects *out)
@@ -684,7 +692,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         orr_era_log(node);
     }
     if (self->filling && !self->was_forgotten && !self->doubts_era &&
-        !orr_lww_awaits_log(node)) {
+        !orr_lww_awaits_log(node) && !may_have_old_slots(node)) {
         end_filling(node, out);
     }
     if (was_lww && node->lww.machine == NULL) {
