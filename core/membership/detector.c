@@ -127,6 +127,10 @@ orr_detector_on_link(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
             probe->refused_since = probe->refused_last = now_ns;
         } else if (state == ORR_LINK_REFUSED && probe->suspicion == ORR_SUSPICION_DEAD) {
             probe->refused_last = now_ns;
+        } else if (state == ORR_LINK_REFUSED &&
+                   now_ns - probe->refused_since >=
+                       detector->context->settings->process_grace_ns) {
+            probe->may_have_won = false; /* A lease of a vote ends with its process. */
         }
         return;
     }

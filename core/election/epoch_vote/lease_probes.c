@@ -21,6 +21,27 @@ boot(void *owner, OrrTime now_ns)
     leases->hurry_at = now_ns;
 }
 
+/* A new primary grants no new lease in a shard with a silent member, unless that one is dead
+ * (lease_voter.c). Among few voters its grant may be needed, so it finds that out soon. */
+static void
+probe_possible_winners(const OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
+{
+    const OrrMembers *members = leases->context->members;
+
+    if (now_ns >= leases->inherited_until ||
+        orr_members_voters(members) > ORR_VOTERS_ALL_PROBED) {
+        return;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        OrrMember *member = members->list[i];
+
+        if (member->probe.may_have_won && member->state == ORR_MEMBER_FAILED &&
+            member != members->self && !orr_detector_process_dead(leases->detector, member)) {
+            orr_detector_probe(leases->detector, now_ns, member, out);
+        }
+    }
+}
+
 static void
 tick(void *owner, OrrTime now_ns, OrrEffects *out)
 {
@@ -28,6 +49,7 @@ tick(void *owner, OrrTime now_ns, OrrEffects *out)
 
     orr_members_date_seats(leases->context->members, now_ns);
     orr_lease_change_time(leases, now_ns, out);
+    probe_possible_winners(leases, now_ns, out);
     leases->lease_stale = true;
     if (leases->hurry_at == ORR_NEVER) {
         leases->hurry_at = now_ns;
