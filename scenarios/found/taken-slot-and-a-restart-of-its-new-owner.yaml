@@ -20,8 +20,8 @@ timeline:
   - 1s: expect n1 answers SET b old
   - 2s: isolate n1 for 9s
   - 4s: admin n2 CLUSTER SETSLOT 3300 NODE n2
-  - 6.5s: expect n2 answers DEL b -> 0
-  - 6.6s: kill n2 restart after 0s
+  - 7s: expect n2 answers DEL b -> 0
+  - 7.1s: kill n2 restart after 0s
   - 10s: expect n2 answers CLUSTER DELSLOTS 3300 -> TRYAGAIN
   - 14s: expect n2 answers CLUSTER DELSLOTS 3300 -> OK
   - 15s: expect n1 answers CLUSTER ADDSLOTS 3300 -> OK
