@@ -30,17 +30,10 @@
 #include "node/clients/tap.h"
 #include "node/lww/inside.h"
 
-bool
-orr_node_lww_lacks_data(const OrrNode *node)
-{
-    return node->lww.machine != NULL &&
-           (node->lww.inside->filling || orr_lww_is_rebuilding(node->lww.machine));
-}
-
 /* Whatever `appendfsync` says: a node that forgets its era or its promise takes writes that the
  * shard cannot keep. */
-static void
-sync_era(OrrNode *node, OrrEffects *out)
+void
+orr_era_sync(OrrNode *node, OrrEffects *out)
 {
     orr_node_flush_data(node, out);
     orr_node_lww_sync(node, out);
@@ -114,7 +107,7 @@ update_promise(OrrNode *node, OrrEffects *out)
     if (self->promised != promised) {
         self->is_unasked = self->promised && !orr_node_leads(node);
         orr_era_log(node);
-        sync_era(node, out);
+        orr_era_sync(node, out);
     }
 }
 
@@ -216,7 +209,7 @@ update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
     if (self->agreed.has_changed) {
         self->agreed.has_changed = false;
         orr_era_log(node);
-        sync_era(node, out);
+        orr_era_sync(node, out);
     }
 }
 
@@ -411,7 +404,7 @@ enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
 
     orr_era_enter(node, era);
     node->lww.inside->agreed.primary = (OrrId){0};
-    sync_era(node, out);
+    orr_era_sync(node, out);
     orr_era_tell_again(node);
     orr_node_sync_data_view(node);
     node->change++;
@@ -575,87 +568,6 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
 }
 
-/* Serving */
-
-/* A node without its disk has the slots of its configuration, which may have moved since. */
-static bool
-may_have_old_slots(const OrrNode *node)
-{
-    return !node->context.members->voters_named && node->config.slot_range_count > 0 &&
-           !orr_detector_synced(node->detector) && !orr_node_is_alone(node);
-}
-
-/* Only a mate that the machine itself has heard in this era counts as a source. */
-static void
-end_filling(OrrNode *node, OrrEffects *out)
-{
-    OrrLwwInside *self = node->lww.inside;
-    OrrLww *machine = node->lww.machine;
-    bool has_source = false;
-    bool has_all = true; /* of every mate; then there is nothing more to fetch */
-    OrrLwwPeerView peer;
-
-    for (size_t i = 0; orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
-        const OrrLwwMate *mate = orr_node_lww_mate(node, &peer.id);
-        bool heard =
-            peer.heard_ns != ORR_NEVER && mate != NULL && mate->era == self->era.number;
-
-        has_source |= heard && (mate->flags & ORR_ERA_FILLING) == 0;
-        has_all &= heard && orr_lww_covers(machine, orr_array_bytes(mate->token)) == ORR_OK;
-    }
-    if (has_all ||
-        (has_source && orr_lww_covers(machine, orr_array_bytes(self->needed)) == ORR_OK)) {
-        self->filling = self->refills = false;
-        orr_era_log(node);
-        sync_era(node, out); /* The fetched data are older than `appendfsync` may lose. */
-        if (has_source && orr_keyspace_count(node->keyspace) > 0) {
-            orr_node_clear_loss(node, out);
-        }
-    }
-}
-
-/* A status may wait for a slow disk, but the answers to probes do not. */
-static bool
-has_living_source(const OrrNode *node)
-{
-    const OrrLwwInside *self = node->lww.inside;
-
-    for (guint i = 0; i < self->mates->len; i++) {
-        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
-        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
-
-        if (member != NULL && mate->era == self->era.number &&
-            (mate->flags & ORR_ERA_FILLING) == 0 && mate->incarnation >= member->incarnation &&
-            node->now.mono_ns - member->probe.answered <
-                node->config.settings.node_timeout_ns) {
-            return true;
-        }
-    }
-    return node->now.mono_ns - self->source_at < node->config.settings.node_timeout_ns;
-}
-
-/* A member without the data sends clients to one that has them, as long as there is one. */
-static OrrWrites
-decide_writes(const OrrNode *node, uint8_t flags)
-{
-    if (node->lww.machine == NULL) {
-        return ORR_WRITES_AS_PRIMARY;
-    }
-    if (orr_node_has_duplicate(node)) {
-        return ORR_WRITES_NEVER; /* The other members would take the writes of only one. */
-    }
-    if (node->lww.inside->filling && orr_lww_awaits_log(node)) {
-        return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
-    }
-    if ((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) {
-        return ORR_WRITES_NEVER;
-    }
-    return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
-                   !node->lww.inside->doubts_era && !node->data.log_file.closing
-               ? ORR_WRITES_ALWAYS
-               : ORR_WRITES_AS_PRIMARY;
-}
-
 static void
 check_invariants(const OrrNode *node)
 {
@@ -677,7 +589,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
 
     orr_node_lww_update_mates(node);
     if (orr_era_follow_membership(node, out)) {
-        sync_era(node, out);
+        orr_era_sync(node, out);
     }
     if (self->has_strays && node->transit.holds == NULL && orr_node_leads(node)) {
         self->has_strays = false;
@@ -691,10 +603,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         self->was_blank = false;
         orr_era_log(node);
     }
-    if (self->filling && !self->was_forgotten && !self->doubts_era &&
-        !orr_lww_awaits_log(node) && !may_have_old_slots(node)) {
-        end_filling(node, out);
-    }
+    orr_era_end_filling(node, out);
     if (was_lww && node->lww.machine == NULL) {
         orr_prepare_step(node); /* it may have followed against its wish */
     }
@@ -707,7 +616,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
     update_promise(node, out);
     flags = own_flags(node);
-    writes = decide_writes(node, flags);
+    writes = orr_era_decide_writes(node, flags);
     if (writes != node->era.writes) {
         node->era.writes = writes;
         node->change++;

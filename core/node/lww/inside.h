@@ -3,6 +3,7 @@
  *   kind.c      the tables through which the lower layers reach all this
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
+ *   filling.c   a member fetches the data of its shard
  *   status.c    the message in which members tell each other their era
  *   announce.c  the other shards hear of a change to lww
  *   readmission.c  a forgotten member is admitted again
@@ -199,6 +200,13 @@ bool orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *
 /* era.c */
 /* A status of the mate has arrived, and may begin or end an agreement to change to lww. */
 void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);
+void orr_era_sync(OrrNode *node, OrrEffects *out);
+
+/* filling.c */
+/* Clears `filling` once this member has the data. */
+void orr_era_end_filling(OrrNode *node, OrrEffects *out);
+/* `flags` are those of this member's status. */
+OrrWrites orr_era_decide_writes(const OrrNode *node, uint8_t flags);
 
 /* readmission.c: returns true if the log has got a record that must be synced. */
 bool orr_era_follow_membership(OrrNode *node, OrrEffects *out);

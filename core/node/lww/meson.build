@@ -6,6 +6,7 @@ core_sources += files(
   'conflict_log.c',
   'era.c',
   'evicted_keys.c',
+  'filling.c',
   'kind.c',
   'lww_node.c',
   'moves.c',

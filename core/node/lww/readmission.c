@@ -140,8 +140,7 @@ orr_era_stop_writes(OrrNode *node, OrrTime until)
     if (!self->doubts_era) {
         self->doubts_era = true;
         orr_era_log(node);
-        orr_node_flush_data(node, node->out);
-        orr_node_lww_sync(node, node->out);
+        orr_era_sync(node, node->out);
     }
     return self->sync_op == 0 && !node->data.disk_failed && !node->data.log_file.restarting;
 }
