@@ -148,6 +148,17 @@ orr_lineage_compare(const OrrLineage *mine, const OrrLineage *theirs)
     return branch;
 }
 
+bool
+orr_lineage_is_older(const OrrLineage *mine, const OrrLineage *theirs)
+{
+    uint64_t my_epoch = orr_lineage_newest(mine)->epoch;
+    uint64_t their_epoch = orr_lineage_newest(theirs)->epoch;
+
+    return my_epoch != their_epoch
+               ? my_epoch < their_epoch
+               : mine->histories[0].start_offset < theirs->histories[0].start_offset;
+}
+
 size_t
 orr_lineage_encode(const OrrLineage *lineage, uint8_t *buffer)
 {

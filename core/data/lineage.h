@@ -22,6 +22,10 @@ typedef struct OrrBranch {
 
 /* How `mine` is related to `theirs`. */
 OrrBranch orr_lineage_compare(const OrrLineage *mine, const OrrLineage *theirs);
+/* For unrelated lineages with data: true if `mine` is of an earlier epoch or begins at a
+ * smaller offset. A change from lww begins a lineage, and the writes under lww have not raised
+ * the offset. So the older lineage may be the longer one. */
+bool orr_lineage_is_older(const OrrLineage *mine, const OrrLineage *theirs);
 /* The history that the offset lies in: a lineage may name later ones, which began on the
  * primary and have not been reached here. NULL for none. */
 const OrrHistory *orr_lineage_newest(const OrrLineage *lineage);

@@ -196,8 +196,6 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     OrrBranch branch = orr_lineage_compare(asker, &self->lineage);
     bool reaches =
         orr_backlog_reaches(&self->backlog, asker->offset) && !branch.is_other_variant;
-    const OrrHistory *mine = orr_lineage_newest(&self->lineage);
-    const OrrHistory *theirs = orr_lineage_newest(asker);
     bool naive = ORR_NAIVE(&self->config.settings, NO_GENERATION_CHECK);
 
     switch (branch.kinship) {
@@ -219,7 +217,8 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     case ORR_KINSHIP_UNRELATED:
         /* a primary that was emptied knows nothing of the histories before */
         return !naive && asker->offset > (self->provisional ? 0 : self->lineage.offset) &&
-                       (self->counters.lost_data || theirs->epoch >= mine->epoch)
+                       (self->counters.lost_data ||
+                        !orr_lineage_is_older(asker, &self->lineage))
                    ? VERDICT_BEHIND
                    : VERDICT_COPY;
     }

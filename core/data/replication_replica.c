@@ -406,7 +406,7 @@ is_older_generation(const OrrReplication *self, const OrrSync *sync, const OrrLi
     case ORR_KINSHIP_AHEAD:
         return true;
     case ORR_KINSHIP_UNRELATED:
-        return more && mine->epoch >= newest->epoch;
+        return more && !orr_lineage_is_older(&self->lineage, theirs);
     case ORR_KINSHIP_NOTHING:
     case ORR_KINSHIP_PREFIX:
     case ORR_KINSHIP_DIVERGED:
