@@ -68,6 +68,7 @@ void
 orr_node_note_exclusion(OrrNode *node)
 {
     node->role.was_excluded = true;
+    node->role.excluded_at = node->now.mono_ns;
     orr_replication_forget_age(node->replication);
     orr_node_sync_data_view(node);
 }

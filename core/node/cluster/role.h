@@ -57,6 +57,7 @@ typedef struct OrrRoleState {
     bool has_changed_shard; /* This process has carried out a CLUSTER REPLICATE. */
     bool forgotten;
     bool was_excluded; /* It was forgotten for some time. lww clears this when it has acted. */
+    OrrTime excluded_at; /* It last learnt that then. 0: its primary has answered since. */
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
     OrrTime banned_until;
     OrrTime displaced_at; /* when it last heard of itself at another address; or 0 */

@@ -254,12 +254,31 @@ orr_node_data_deadline(const OrrNode *node)
     return deadline;
 }
 
+/* The stream that reaches a readmitted replica may have waited in the network since before its
+ * FORGET. It shows the age of the data only after the primary has answered a new probe. */
+static void
+doubt_old_stream(OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+    const OrrMember *primary = orr_members_primary_of(node->context.members, self->shard);
+
+    orr_replication_forget_age(node->replication);
+    if (primary == self || (primary != NULL && !primary->probe.merges &&
+                            primary->probe.answered >= node->role.excluded_at)) {
+        node->role.excluded_at = 0;
+    }
+}
+
 /* The context shows the other machines what the data is. */
 void
 orr_node_sync_data_view(OrrNode *node)
 {
-    OrrReplicationState state = node->era.kind->state(node);
+    OrrReplicationState state;
 
+    if (node->role.excluded_at != 0) {
+        doubt_old_stream(node);
+    }
+    state = node->era.kind->state(node);
     node->context.offset = state.offset;
     node->context.data_epoch = state.data_epoch;
     node->context.in_sync_ns = state.in_sync_ns;
