@@ -345,17 +345,6 @@ sim_model_free(SimModel *model)
     g_free(model);
 }
 
-/* The member's data merges with that of the empty nodes that have served without it. */
-static void
-ignore_keys(const ModelHost *host)
-{
-    for (guint i = 0; i < host->model->keys->len; i++) {
-        ModelKey *key = g_ptr_array_index(host->model->keys, i);
-
-        key->is_ignored |= key->tip->shard == host->shard;
-    }
-}
-
 void
 sim_model_on_boot(SimHost *host)
 {
@@ -372,7 +361,7 @@ sim_model_on_boot(SimHost *host)
             sim_model_drop_bases(self);
         }
         if (sim_model_is_of_older_era(self)) {
-            ignore_keys(self);
+            sim_model_ignore_keys(self);
         }
         self->was_left_out = false;
     }

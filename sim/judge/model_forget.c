@@ -189,3 +189,49 @@ sim_model_note_members(const ModelHost *host, const OrrTrace *trace)
         note_forget(host, &trace->other);
     }
 }
+
+bool
+sim_model_is_of_older_era(const ModelHost *host)
+{
+    SimModel *model = host->model;
+    OrrTime usurped_ns = host->runs_lww ? sim_model_shard(model, host->shard)->usurped_ns : 0;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        if (model->hosts[i].shard == host->shard) {
+            usurped_ns = MAX(usurped_ns, model->hosts[i].wiped_ns);
+        }
+    }
+    return host->runs_lww &&
+           host->lww_since_ns < MIN(sim_model_shard(model, host->shard)->async_ns, usurped_ns);
+}
+
+static bool
+merges(const ModelHost *host)
+{
+    return host->host->node != NULL && orr_node_lww(host->host->node) != NULL;
+}
+
+bool
+sim_model_has_mate_of_older_era(const ModelHost *host)
+{
+    for (uint32_t i = 0; i < host->model->world->host_count; i++) {
+        const ModelHost *mate = &host->model->hosts[i];
+        bool may_merge = merges(mate) && merges(host) && !mate->is_forgotten;
+
+        if (mate->shard == host->shard && (mate->takes_writes || may_merge) &&
+            sim_model_is_of_older_era(mate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+sim_model_ignore_keys(const ModelHost *host)
+{
+    for (guint i = 0; i < host->model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(host->model->keys, i);
+
+        key->is_ignored |= key->tip->shard == host->shard;
+    }
+}

@@ -481,6 +481,10 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
         sim_model_note_unheard_returns(host);
     }
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
+        sim_model_has_mate_of_older_era(host)) {
+        sim_model_ignore_keys(host);
+    }
+    if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         shard->leader != host->host->index) {
         host->marked = 0; /* Its election may have marked them as writes to be listed. */
         risk_last_writes(host, MODEL_AT_RISK);

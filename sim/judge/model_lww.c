@@ -496,7 +496,19 @@ check_fetch(const ModelSight *sight)
     }
 }
 
-/* The data that a node has after the change to async is the result of all writes. */
+static bool
+is_all_at_risk(const ModelKey *key)
+{
+    for (const ModelWrite *write = key->tip; write->parent != NULL; write = write->parent) {
+        if (write->risk != MODEL_AT_RISK) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The data that a node has after the change to async is the result of all writes. A shard that
+ * has lost all its copies has the result of none, as under async. */
 static void
 leave_lww(const ModelSight *sight)
 {
@@ -506,7 +518,13 @@ leave_lww(const ModelSight *sight)
         !orr_replication_kind(&sight->host->host->config.settings)->may_lose_data) {
         judge(sight, known_to(sight->host, key, true), false);
     }
-    set_base(sight, sight->found);
+    if (key->is_adrift && sight->found->type == MODEL_NONE && is_all_at_risk(key)) {
+        for (; key->tip->parent != NULL; key->tip = key->tip->parent) {
+            key->tip->undone = true;
+        }
+    } else {
+        set_base(sight, sight->found);
+    }
     key->merges = false;
 }
 
@@ -540,41 +558,6 @@ has_come_by_move(const ModelHost *host, const ModelKey *key)
            has_slot(host, key);
 }
 
-bool
-sim_model_is_of_older_era(const ModelHost *host)
-{
-    SimModel *model = host->model;
-    OrrTime usurped_ns = host->runs_lww ? sim_model_shard(model, host->shard)->usurped_ns : 0;
-
-    for (uint32_t i = 0; i < model->world->host_count; i++) {
-        if (model->hosts[i].shard == host->shard) {
-            usurped_ns = MAX(usurped_ns, model->hosts[i].wiped_ns);
-        }
-    }
-    return host->runs_lww &&
-           host->lww_since_ns < MIN(sim_model_shard(model, host->shard)->async_ns, usurped_ns);
-}
-
-/* A wiped or readmitted node was forced to serve beside a member that has never left lww.
- * Either side may win. */
-static bool
-has_member_of_older_era(const ModelSight *sight)
-{
-    SimModel *model = sight->host->model;
-
-    for (uint32_t i = 0; i < model->world->host_count; i++) {
-        const ModelHost *host = &model->hosts[i];
-        bool may_merge =
-            machine_of(host) != NULL && machine_of(sight->host) != NULL && !host->is_forgotten;
-
-        if (host->shard == sight->host->shard && (host->takes_writes || may_merge) &&
-            sim_model_is_of_older_era(host)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A target that returns serves old ASKs until it hears that the source has closed the slot. */
 static bool
 is_at_abandoned_target(const ModelSight *sight)
@@ -596,8 +579,8 @@ sim_model_check(const ModelSight *sight)
 
     owner.is_primary =
         merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
-    if (is_at_abandoned_target(sight) ||
-        ((key->merges || merges) && owner.is_primary && has_member_of_older_era(sight))) {
+    if (is_at_abandoned_target(sight) || ((key->merges || merges) && owner.is_primary &&
+                                          sim_model_has_mate_of_older_era(sight->host))) {
         key->is_ignored = true;
         return;
     }

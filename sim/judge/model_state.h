@@ -386,6 +386,12 @@ void sim_model_note_unheard_returns(const ModelHost *primary);
 bool sim_model_has_unaware_member(const ModelHost *host);
 /* A node returns to its shard, and may have writes that no base of lww has. */
 void sim_model_drop_bases(const ModelHost *host);
+/* True if empty nodes of its shard have served async, and this member has never left lww. */
+bool sim_model_is_of_older_era(const ModelHost *host);
+/* True if such a member takes writes or merges with this host. Either side may win. */
+bool sim_model_has_mate_of_older_era(const ModelHost *host);
+/* The data of both sides merge, so the model stops judging the keys of the host's shard. */
+void sim_model_ignore_keys(const ModelHost *host);
 
 /* ---- model_warm.c */
 
@@ -446,8 +452,6 @@ void sim_model_async_check(const ModelSight *sight);
 
 /* ---- model_lww.c */
 
-/* True if empty nodes of its shard have served async, and this member has never left lww. */
-bool sim_model_is_of_older_era(const ModelHost *host);
 /* Checks the data by the rules of the replication that the node runs. */
 void sim_model_check(const ModelSight *sight);
 void sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect,
