@@ -551,8 +551,8 @@ sim_lww_on_trace(SimHost *host, const OrrTrace *trace)
 
 /* A member may be away for one peer while it is in touch with another, and is not rebuilt then.
  * The limit may pass before the next look, a second from now. */
-static void
-note_absent_peers(SimWorld *world, SimHost *host)
+void
+sim_lww_note_absent_peers(SimWorld *world, SimHost *host)
 {
     /* A paused member counts the silence of its peers, too. */
     const OrrLww *machine =
@@ -588,7 +588,7 @@ sim_lww_on_second(SimWorld *world)
     for (uint32_t i = 0; i < world->host_count; i++) {
         LwwMember *members = world->judge->lww->members;
 
-        note_absent_peers(world, &world->hosts[i]);
+        sim_lww_note_absent_peers(world, &world->hosts[i]);
         sim_lww_check_owners(world, &world->hosts[i]);
         for (uint32_t k = i + 1; lww_machine(&world->hosts[i]) != NULL && k < world->host_count;
              k++) {

@@ -70,7 +70,8 @@ struct LwwMember {
     uint32_t life;    /* counts its machines */
     OrrTime begun_ns; /* when it got the present one */
     OrrTime stepped_ns;
-    uint64_t incarnation; /* of its machine */
+    OrrTime stepped_mono_ns; /* Its own clock showed this time then. */
+    uint64_t incarnation;    /* of its machine */
     uint32_t shard;
     OrrStamp last;      /* that it gave, or found on its disk */
     uint64_t conflicts; /* of its list, that were checked */
@@ -159,5 +160,6 @@ bool sim_lww_has_expiry(const SimLww *self, const LwwItem *item);
 int64_t sim_lww_most_tombstones(SimWorld *world);
 void sim_lww_violate(SimWorld *world, SimSentenceKind check, const char *format, ...)
     G_GNUC_PRINTF(3, 4);
+void sim_lww_note_absent_peers(SimWorld *world, SimHost *host);
 
 #endif

@@ -561,6 +561,11 @@ sim_lww_on_step(SimWorld *world, SimHost *host)
     if (!orr_lww_watch(machine, on_change, member)) {
         begin_watching(member, host);
     }
+    /* A jump of the monotonic clock makes the peers absent between two regular looks. */
+    if (sim_host_now(host).mono_ns - member->stepped_mono_ns > ORR_NS_PER_S) {
+        sim_lww_note_absent_peers(world, host);
+    }
+    member->stepped_mono_ns = sim_host_now(host).mono_ns;
     follow_incarnation(member);
     check_conflicts(member);
     count(member);
