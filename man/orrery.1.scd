@@ -208,6 +208,9 @@ _.yaml_ appended, comes first.
 *--stale-disk*
 	hunt: draw runs in which a node restarts behind a cut before it has stored a change.
 
+*--long-absence*
+	hunt: draw runs in which a node misses a series of changes, and returns.
+
 *--reassign*
 	hunt: draw runs in which other shards take a slot from an absent one, or in
 	which a link holds up an entry of the Raft log.

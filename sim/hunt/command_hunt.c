@@ -46,6 +46,8 @@ const SimOption sim_hunt_options[] = {
     {"mistakes", 0, NULL, "Draw runs in which operators send commands to the wrong nodes"},
     {"stale-disk", 0, NULL, "Draw runs in which a node restarts before it has stored a change"},
     {"reassign", 0, NULL, "Draw runs in which other shards take a slot from an absent one"},
+    {"long-absence", 0, NULL,
+     "Draw runs in which a node misses a series of changes, and returns"},
     {"mutate", 0, NULL,
      "Keep the timeline of each FILE, and add a few faults near its moments"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
@@ -522,14 +524,15 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
         !read_time(options, self, plan)) {
         return false;
     }
-    self->size = sim_options_has(options, "dense")        ? SIM_HUNT_DENSE
-                 : sim_options_has(options, "small")      ? SIM_HUNT_SMALL
-                 : sim_options_has(options, "unattended") ? SIM_HUNT_UNATTENDED
-                 : sim_options_has(options, "routine")    ? SIM_HUNT_ROUTINE
-                 : sim_options_has(options, "mistakes")   ? SIM_HUNT_MISTAKES
-                 : sim_options_has(options, "stale-disk") ? SIM_HUNT_STALE_DISK
-                 : sim_options_has(options, "reassign")   ? SIM_HUNT_REASSIGN
-                                                          : SIM_HUNT_FULL;
+    self->size = sim_options_has(options, "dense")          ? SIM_HUNT_DENSE
+                 : sim_options_has(options, "small")        ? SIM_HUNT_SMALL
+                 : sim_options_has(options, "unattended")   ? SIM_HUNT_UNATTENDED
+                 : sim_options_has(options, "routine")      ? SIM_HUNT_ROUTINE
+                 : sim_options_has(options, "mistakes")     ? SIM_HUNT_MISTAKES
+                 : sim_options_has(options, "stale-disk")   ? SIM_HUNT_STALE_DISK
+                 : sim_options_has(options, "reassign")     ? SIM_HUNT_REASSIGN
+                 : sim_options_has(options, "long-absence") ? SIM_HUNT_LONG_ABSENCE
+                                                            : SIM_HUNT_FULL;
     if (sim_options_has(options, "mutate")) {
         if (self->size != SIM_HUNT_FULL || overrides.app != NULL) {
             sim_options_usage("hunt", "--mutate takes neither --app nor another kind of run");
@@ -538,10 +541,9 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
         self->size = SIM_HUNT_MUTATE;
     }
     if (overrides.app != NULL && self->size != SIM_HUNT_FULL) {
-        sim_options_usage(
-            "hunt",
-            "with --app, the file sets the size of a run; leave --small, "
-            "--dense, --unattended, --routine, --mistakes, --reassign and --stale-disk out");
+        sim_options_usage("hunt", "with --app, the file sets the size of a run; leave --small, "
+                                  "--dense, --unattended, --routine, --mistakes, "
+                                  "--long-absence, --reassign and --stale-disk out");
         return false;
     }
     self->sets = (SimOverrides){

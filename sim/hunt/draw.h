@@ -23,7 +23,8 @@ typedef enum SimHuntSize {
     SIM_HUNT_MISTAKES,   /* One node loses its data, and operators send commands to any node. */
     SIM_HUNT_STALE_DISK, /* A node restarts behind a cut before it has stored a change. */
     SIM_HUNT_REASSIGN,   /* Operators give the slot of an absent shard to other shards. */
-    SIM_HUNT_MUTATE,     /* The timeline of a file gets a few more commands. */
+    SIM_HUNT_LONG_ABSENCE, /* One node misses a series of changes. */
+    SIM_HUNT_MUTATE,       /* The timeline of a file gets a few more commands. */
 } SimHuntSize;
 
 /* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose

@@ -3,9 +3,9 @@
 
 #include <orrery/slots.h>
 
-static void
-draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
-          unsigned lasts_ms)
+void
+sim_draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
+              unsigned lasts_ms)
 {
     g_autoptr(GPtrArray) rows = g_ptr_array_new();
 
@@ -39,19 +39,19 @@ sim_draw_stale_disk(Timeline *self)
     victims = sim_templates_expand(
         templates, "{{member}|{member}|{member}|{member} {any-member}|shard {shard}}");
     sim_draw_narrow_operations(self);
-    draw_from(self, sim_hunt_disk_lags, victims, lag_ms, restart_ms + 1 - lag_ms);
+    sim_draw_from(self, sim_hunt_disk_lags, victims, lag_ms, restart_ms + 1 - lag_ms);
     if (sim_templates_chance(templates, 50)) {
-        draw_from(self, sim_hunt_unstored_changes, victims, change_ms, 0);
+        sim_draw_from(self, sim_hunt_unstored_changes, victims, change_ms, 0);
     } else {
         sim_draw_operations(self, "{1|2}", change_ms, pause_ms);
     }
     if (sim_templates_chance(templates, 60)) {
-        draw_from(self, sim_hunt_later_changes, victims,
-                  change_ms + sim_templates_below(templates, pause_ms), 0);
+        sim_draw_from(self, sim_hunt_later_changes, victims,
+                      change_ms + sim_templates_below(templates, pause_ms), 0);
     }
-    draw_from(self, sim_hunt_cut_restarts, victims, restart_ms, cut_ms);
-    draw_from(self, sim_hunt_later_changes, victims,
-              restart_ms + sim_templates_below(templates, cut_ms), 0);
+    sim_draw_from(self, sim_hunt_cut_restarts, victims, restart_ms, cut_ms);
+    sim_draw_from(self, sim_hunt_later_changes, victims,
+                  restart_ms + sim_templates_below(templates, cut_ms), 0);
     sim_draw_operations(self, "{0|0|1|2}", restart_ms + sim_templates_below(templates, cut_ms),
                         cut_ms);
     if (sim_templates_chance(templates, 40)) {
@@ -97,13 +97,13 @@ draw_full_seizure(Timeline *self, unsigned first_owner, unsigned taker, unsigned
 
         rows[0].text = text;
         set_ends(draw, first_owner, taker);
-        draw_from(self, rows, "{member}", at_ms, 0);
+        sim_draw_from(self, rows, "{member}", at_ms, 0);
     }
     if (third == first_owner || third == taker) {
         return taker;
     }
     set_ends(draw, taker, third);
-    draw_from(self, sim_hunt_returns, "{member}", (at_ms + until_ms) / 2, 0);
+    sim_draw_from(self, sim_hunt_returns, "{member}", (at_ms + until_ms) / 2, 0);
     return third;
 }
 
@@ -122,11 +122,11 @@ draw_return(Timeline *self, unsigned first_owner, unsigned taker, unsigned back_
         sim_draw_aim_at(draw, sim_templates_chance(templates, at_ms < back_ms ? 70 : 20)
                                   ? draw->home
                                   : draw->away);
-        draw_from(self,
-                  kind < 2   ? sim_hunt_absences
-                  : kind < 5 ? sim_hunt_owner_changes
-                             : sim_hunt_returns,
-                  "{{primary}|{member}}", at_ms, sim_draw_between_ms(draw, 10, 600));
+        sim_draw_from(self,
+                      kind < 2   ? sim_hunt_absences
+                      : kind < 5 ? sim_hunt_owner_changes
+                                 : sim_hunt_returns,
+                      "{{primary}|{member}}", at_ms, sim_draw_between_ms(draw, 10, 600));
         at_ms += sim_draw_between_ms(draw, 0, 150);
     }
 }
@@ -156,21 +156,21 @@ draw_late_verdict(Timeline *self)
     sim_templates_add(templates, "idle-slot", "%u", (draw->busy.last + 1u) % ORR_SLOT_COUNT);
     set_ends(draw, owner, other);
     sim_draw_narrow_operations(self);
-    draw_from(self, sim_hunt_detours, "{source}", cut_ms, healed_ms - cut_ms);
+    sim_draw_from(self, sim_hunt_detours, "{source}", cut_ms, healed_ms - cut_ms);
     if (sim_templates_chance(templates, 60)) {
         if (sim_templates_chance(templates, 70)) {
-            draw_from(self, sim_hunt_offers, "{source}", cut_ms - FIRST_MS, 0);
+            sim_draw_from(self, sim_hunt_offers, "{source}", cut_ms - FIRST_MS, 0);
             set_ends(draw, owner, other);
         }
-        draw_from(self, sim_hunt_gifts, "{source}", change_ms, 0);
+        sim_draw_from(self, sim_hunt_gifts, "{source}", change_ms, 0);
     }
     if (sim_templates_chance(templates, 60)) {
-        draw_from(self, sim_hunt_proposals, "{source}", change_ms, 0);
+        sim_draw_from(self, sim_hunt_proposals, "{source}", change_ms, 0);
     } else {
         sim_draw_operations(self, "{1|2}", change_ms, end_ms - change_ms);
     }
     set_ends(draw, owner, other); /* Each drawn move may swap them. */
-    draw_from(self, sim_hunt_jams, "{source}", jam_ms, end_ms - jam_ms);
+    sim_draw_from(self, sim_hunt_jams, "{source}", jam_ms, end_ms - jam_ms);
     for (unsigned i = sim_templates_number(templates, "{0|1|2|4}"); i > 0; i--) {
         unsigned at_ms = end_ms - sim_draw_span_ms(draw, end_ms - jam_ms);
         unsigned kind = sim_templates_below(templates, 10);
@@ -179,8 +179,8 @@ draw_late_verdict(Timeline *self)
         if (kind < 2) {
             sim_draw_operations(self, "1", at_ms, draw->timeout_ms);
         } else {
-            draw_from(self, kind < 5 ? sim_hunt_owner_changes : sim_hunt_later_changes,
-                      "{member}", at_ms, sim_draw_between_ms(draw, 10, 300));
+            sim_draw_from(self, kind < 5 ? sim_hunt_owner_changes : sim_hunt_later_changes,
+                          "{member}", at_ms, sim_draw_between_ms(draw, 10, 300));
         }
     }
     draw->settle_ms = MAX(self->last_ms, MAX(healed_ms, end_ms)) + 2 * draw->timeout_ms;
@@ -209,12 +209,12 @@ draw_absence(Timeline *self)
     sim_draw_aim_at(draw, draw->home);
     sim_draw_narrow_operations(self);
     if (sim_templates_chance(templates, returns ? 20 : 60)) {
-        draw_from(self, sim_hunt_shard_kinds, "shard {shard}",
-                  cut_ms - sim_draw_span_ms(draw, 2 * FIRST_MS), 0);
+        sim_draw_from(self, sim_hunt_shard_kinds, "shard {shard}",
+                      cut_ms - sim_draw_span_ms(draw, 2 * FIRST_MS), 0);
     }
-    draw_from(self, sim_hunt_absences, "{shard {shard}|shard {shard}|shard {shard}|{member}}",
-              cut_ms, lasts_ms);
-    draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
+    sim_draw_from(self, sim_hunt_absences,
+                  "{shard {shard}|shard {shard}|shard {shard}|{member}}", cut_ms, lasts_ms);
+    sim_draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
     if ((draw->traits & HUNT_THIN_SHARD) != 0 && sim_templates_chance(templates, 70)) {
         taker = draw_full_seizure(self, first_owner, taker, at_ms, cut_ms + lasts_ms);
     }
@@ -231,12 +231,12 @@ draw_absence(Timeline *self)
         if (kind == 0) {
             sim_draw_operations(self, "1", at_ms, draw->timeout_ms);
         } else {
-            draw_from(self,
-                      kind < 3   ? sim_hunt_absences
-                      : kind < 5 ? sim_hunt_seizures
-                                 : sim_hunt_owner_changes,
-                      "{{primary}|{member}|shard {shard}}", at_ms,
-                      sim_draw_between_ms(draw, 10, 600));
+            sim_draw_from(self,
+                          kind < 3   ? sim_hunt_absences
+                          : kind < 5 ? sim_hunt_seizures
+                                     : sim_hunt_owner_changes,
+                          "{{primary}|{member}|shard {shard}}", at_ms,
+                          sim_draw_between_ms(draw, 10, 600));
         }
     }
     draw->settle_ms = MAX(self->last_ms, cut_ms + lasts_ms) + 2 * draw->timeout_ms;
@@ -262,16 +262,16 @@ draw_missed_outcome(Timeline *self)
     unsigned owner = is_target_away ? draw->home : draw->away;
 
     set_ends(draw, draw->home, draw->away);
-    draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
+    sim_draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
     sim_draw_aim_at(draw, stale);
-    draw_from(self, sim_hunt_absences, "{{replica}|{replica}|{member}|shard {shard}}",
-              move_ms + sim_draw_span_ms(draw, 100), lasts_ms);
+    sim_draw_from(self, sim_hunt_absences, "{{replica}|{replica}|{member}|shard {shard}}",
+                  move_ms + sim_draw_span_ms(draw, 100), lasts_ms);
     sim_draw_command(self, HUNT_DEPOSITION, "{primary}",
                      back_ms - sim_draw_between_ms(draw, 0, 100), lasts_ms, NULL);
     for (unsigned i = sim_templates_number(templates, "{1|2|4}"); i > 0; i--) {
         set_ends(draw, owner, stale);
-        draw_from(self, sim_hunt_empty_returns, "{member}",
-                  move_ms + sim_templates_below(templates, lasts_ms), 0);
+        sim_draw_from(self, sim_hunt_empty_returns, "{member}",
+                      move_ms + sim_templates_below(templates, lasts_ms), 0);
     }
     draw->settle_ms = MAX(self->last_ms, back_ms) + 3 * draw->timeout_ms;
 }
@@ -295,17 +295,17 @@ draw_early_return(Timeline *self)
     const char *victims = is_whole_shard ? "shard {shard}" : "{source}";
 
     set_ends(draw, draw->home, draw->away);
-    draw_from(self, sim_hunt_outages, victims, away_ms, back_ms - away_ms);
-    draw_from(self, sim_hunt_slow_successors, is_whole_shard ? "{target}" : "{replica}",
-              slow_ms, sim_draw_between_ms(draw, 10, 70));
-    draw_from(self, sim_hunt_absences, victims, again_ms, 2 * draw->timeout_ms);
+    sim_draw_from(self, sim_hunt_outages, victims, away_ms, back_ms - away_ms);
+    sim_draw_from(self, sim_hunt_slow_successors, is_whole_shard ? "{target}" : "{replica}",
+                  slow_ms, sim_draw_between_ms(draw, 10, 70));
+    sim_draw_from(self, sim_hunt_absences, victims, again_ms, 2 * draw->timeout_ms);
     if (is_whole_shard) {
-        draw_from(self, sim_hunt_seizures, "{member}",
-                  slow_ms + sim_templates_below(templates, again_ms - slow_ms + 1), 0);
+        sim_draw_from(self, sim_hunt_seizures, "{member}",
+                      slow_ms + sim_templates_below(templates, again_ms - slow_ms + 1), 0);
     }
     if (sim_templates_chance(templates, 50)) {
-        draw_from(self, sim_hunt_owner_changes, "{any-primary}",
-                  again_ms + sim_draw_between_ms(draw, 0, 30), draw->timeout_ms);
+        sim_draw_from(self, sim_hunt_owner_changes, "{any-primary}",
+                      again_ms + sim_draw_between_ms(draw, 0, 30), draw->timeout_ms);
     }
     draw->settle_ms = MAX(self->last_ms, again_ms) + 4 * draw->timeout_ms;
 }
@@ -322,9 +322,9 @@ draw_side_change(Timeline *self)
     unsigned change_ms = cut_ms + sim_draw_between_ms(draw, 80, 400);
 
     set_ends(draw, draw->home, draw->away);
-    draw_from(self, sim_hunt_isolations, "{source}", cut_ms, change_ms - cut_ms);
-    draw_from(self, sim_hunt_side_changes, "{{target}|{target}|{any-member}}", change_ms,
-              4 * draw->timeout_ms);
+    sim_draw_from(self, sim_hunt_isolations, "{source}", cut_ms, change_ms - cut_ms);
+    sim_draw_from(self, sim_hunt_side_changes, "{{target}|{target}|{any-member}}", change_ms,
+                  4 * draw->timeout_ms);
     draw->settle_ms = change_ms + 5 * draw->timeout_ms;
 }
 
@@ -344,11 +344,11 @@ draw_forgotten_move(Timeline *self)
     unsigned target = draw->away;
 
     set_ends(draw, source, target);
-    draw_from(self, sim_hunt_isolations, "shard {shard} except {source}", cut_ms,
-              change_ms - cut_ms);
-    draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
+    sim_draw_from(self, sim_hunt_isolations, "shard {shard} except {source}", cut_ms,
+                  change_ms - cut_ms);
+    sim_draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
     set_ends(draw, source, target);
-    draw_from(self, sim_hunt_cut_ends, "{member}", change_ms, 5 * draw->timeout_ms);
+    sim_draw_from(self, sim_hunt_cut_ends, "{member}", change_ms, 5 * draw->timeout_ms);
     draw->settle_ms = change_ms + 6 * draw->timeout_ms;
 }
 

@@ -56,12 +56,13 @@ draw_shards(SimDraw *self)
         strcmp(sim_draft_get(self->draft, "cluster.settings.replication")->text, "lww") == 0;
     bool is_small = (self->traits & HUNT_SMALL) != 0;
     unsigned shards = sim_templates_number(templates, shard_counts(self, is_lww));
-    unsigned replicas =
-        sim_templates_number(templates, self->size == SIM_HUNT_MISTAKES   ? "{1|2|2}"
-                                        : self->size == SIM_HUNT_REASSIGN ? "{0|1}"
-                                        : is_small                        ? "{1|1|1|2}"
-                                        : is_lww ? "{0|1|1|1|2|2|2|2|2|3}"
-                                                 : "{0|1|1|1|1|1|1|2|2|3}");
+    unsigned replicas = sim_templates_number(
+        templates, self->size == SIM_HUNT_MISTAKES || self->size == SIM_HUNT_LONG_ABSENCE
+                       ? "{1|2|2}"
+                   : self->size == SIM_HUNT_REASSIGN ? "{0|1}"
+                   : is_small                        ? "{1|1|1|2}"
+                   : is_lww                          ? "{0|1|1|1|2|2|2|2|2|3}"
+                                                     : "{0|1|1|1|1|1|1|2|2|3}");
     bool is_uneven = sim_templates_chance(templates, is_small ? 50 : 30);
     unsigned nodes = 0;
 

@@ -127,6 +127,11 @@ choose_unique_nodes(SimDraw *self)
     for (unsigned i = 0; i < cluster->node_count; i++) {
         const SimNodeSpec *node = &cluster->nodes[i];
 
+        /* A long absence matters most at one end of the moves. */
+        if (self->size == SIM_HUNT_LONG_ABSENCE && replicas > 0 && node->shard != self->home &&
+            node->shard != self->away) {
+            continue;
+        }
         if (node->shard != SIM_NONE && node->role == ORR_ROLE_REPLICA &&
             sim_templates_below(lists, ++replicas) == 0) {
             g_autofree char *leavers = name_with_mate(cluster, i);

@@ -664,6 +664,8 @@ sim_draw_timeline(SimDraw *draw)
         sim_draw_stale_disk(&self);
     } else if (draw->size == SIM_HUNT_REASSIGN) {
         sim_draw_reassignments(&self);
+    } else if (draw->size == SIM_HUNT_LONG_ABSENCE && (draw->traits & HUNT_REPLICAS) != 0) {
+        sim_draw_long_absence(&self);
     } else if (draw->size == SIM_HUNT_MUTATE) {
         sim_draw_mutation(&self);
     } else {

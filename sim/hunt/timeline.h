@@ -40,10 +40,15 @@ void sim_draw_narrow_operations(Timeline *self);
  * among the moments at which faults strike. */
 void sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms);
 
+/* draw_long_absence.c: the cluster must have a replica. */
+void sim_draw_long_absence(Timeline *self);
+
 /* draw_mutation.c */
 void sim_draw_mutation(Timeline *self);
 
 /* draw_outdated.c */
+void sim_draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
+                   unsigned lasts_ms);
 void sim_draw_reassignments(Timeline *self);
 void sim_draw_stale_disk(Timeline *self);
 
