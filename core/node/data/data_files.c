@@ -429,11 +429,24 @@ orr_node_sync_for_forgotten(OrrNode *node, OrrEffects *out)
     node->data.forgotten_mates = count;
 }
 
+/* A primary that loses all writes of its lineage shares no history with its replicas. One of
+ * them could then replace its later writes by a longer history. */
+static bool
+lacks_first_write(const OrrNode *node)
+{
+    const OrrLineage *lineage = orr_replication_lineage(node->replication);
+
+    return orr_node_is_primary(node) && lineage->count > 0 &&
+           lineage->offset > lineage->histories[0].start_offset &&
+           node->data.log_file.offset <= lineage->histories[0].start_offset;
+}
+
 /* With `appendfsync: no` only events such as moves and repairs have the log synced. */
 static void
 sync_or_mark(OrrNode *node, OrrEffects *out)
 {
-    bool syncs = node->config.settings.appendfsync != ORR_APPENDFSYNC_NO;
+    bool syncs =
+        node->config.settings.appendfsync != ORR_APPENDFSYNC_NO || lacks_first_write(node);
 
     if (!syncs || orr_node_sync_data(node, out) == 0) {
         (void)orr_log_flush(node->data.log, 0, false, out); /* says how far it was synced */
