@@ -69,19 +69,6 @@ lacks_data(const OrrContext *context, const OrrMember *primary, const OrrVoteReq
            primary->shard_epoch == request->shard_epoch && request->offset < primary->offset;
 }
 
-/* Moves do not wait for a forgotten replica. One that was cut off until its ban had ended does
- * not know that, so it must have all that the primary has reported since its return. */
-static bool
-may_lack_moves(const OrrContext *context, const OrrMember *primary, const OrrMember *candidate,
-               const OrrVoteRequest *request)
-{
-    OrrTime back_ns = primary->pulse_at - candidate->returned_at;
-
-    return candidate->returned_at != 0 && primary->pulse_at != 0 &&
-           back_ns < orr_replica_validity_ns(context->settings) &&
-           (back_ns < 0 || request->offset < primary->offset);
-}
-
 /* All members of one era of lww report the same offset. So the shard has left the candidate's
  * era, while the candidate was forgotten. */
 static bool
@@ -180,9 +167,10 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
     if (orr_imitates(context->settings)) {
         return ORR_VOTE_GRANTED; /* Their voters do not look at offsets. */
     }
-    if (primary != NULL && (lacks_data(context, primary, request) ||
-                            is_of_earlier_era(primary, candidate, request) ||
-                            may_lack_moves(context, primary, candidate, request))) {
+    if (primary != NULL &&
+        (lacks_data(context, primary, request) ||
+         is_of_earlier_era(primary, candidate, request) ||
+         orr_member_may_lack_moves(context->members, candidate, request->offset))) {
         return ORR_VOTE_DENIED_DATA_OLDER;
     }
     if (is_too_old(context->members, candidate,

@@ -1,4 +1,5 @@
 #include "membership/members.h"
+#include "membership/staleness.h"
 
 #include "base/like.h"
 #include "base/pool.h"
@@ -153,12 +154,6 @@ orr_members_merge_shard(OrrMembers *members, const OrrShardRecord *record)
 
 /* Members */
 
-static uint64_t
-ban_bit(const OrrId *id)
-{
-    return UINT64_C(1) << id->bytes[sizeof id->bytes - 1] % 64;
-}
-
 static OrrMember *
 add_member(OrrMembers *members, OrrTime now_ns, const OrrMemberRecord *record)
 {
@@ -177,7 +172,7 @@ add_member(OrrMembers *members, OrrTime now_ns, const OrrMemberRecord *record)
     member->role = (OrrRole)record->role;
     member->ban_until = now_ns + (OrrTime)record->ban_s * ORR_NS_PER_S;
     member->probe.probe_again = ORR_NEVER;
-    member->returned_at = (shard->expired_bans & ban_bit(&record->id)) != 0 ? now_ns : 0;
+    member->returned_at = (shard->expired_bans & orr_ban_bit(&record->id)) != 0 ? now_ns : 0;
     insert_into_list(members, member);
     orr_members_index_add(members, member);
     orr_members_join_shard(members, member, shard);
@@ -470,7 +465,7 @@ orr_members_purge(OrrMembers *members, OrrTime now_ns)
         OrrMember *member = members->list[i];
 
         if (member->state == ORR_MEMBER_FORGOTTEN && member->ban_until <= now_ns) {
-            member->shard->expired_bans |= ban_bit(&member->id);
+            member->shard->expired_bans |= orr_ban_bit(&member->id);
             count_out(members, member);
             orr_members_uncount(members, member);
             orr_members_leave_shard(members, member);

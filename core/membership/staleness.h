@@ -55,4 +55,29 @@ orr_member_is_stale(const OrrMember *member)
            member->role != ORR_ROLE_WITNESS && orr_member_counts(member);
 }
 
+/* Returns the member's bit of OrrShard.expired_bans. */
+static inline uint64_t
+orr_ban_bit(const OrrId *id)
+{
+    return UINT64_C(1) << id->bytes[sizeof id->bytes - 1] % 64;
+}
+
+/* Moves do not wait for a forgotten replica. One that was cut off until its ban had ended does
+ * not know that, so its `offset` must reach one that the primary has reported since its return.
+ */
+static inline bool
+orr_member_may_lack_moves(const OrrMembers *members, const OrrMember *member, uint64_t offset)
+{
+    const OrrMember *primary =
+        member->returned_at != 0 ? orr_members_primary_of(members, member->shard) : NULL;
+    OrrTime back_ns;
+
+    if (primary == NULL || primary == member || primary == members->self) {
+        return false;
+    }
+    back_ns = primary->pulse_at - member->returned_at;
+    return back_ns < 0 ||
+           (back_ns < orr_replica_validity_ns(members->settings) && offset < primary->offset);
+}
+
 #endif

@@ -73,6 +73,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_persist_old_strays(node->persist, saved->has_old_strays);
     node->coordinator->restore(node, saved);
     orr_persist_restore_offsets(node->persist, context->members);
+    orr_persist_restore_bans(node->persist, context->members, node->now.mono_ns);
     orr_node_restore_settings(node, saved);
     node->emptied.held = saved->held;
     node->role.last_led.epoch = saved->last_led;
