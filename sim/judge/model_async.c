@@ -11,6 +11,8 @@
 
 #include "data/replication_kind.h"
 
+#include <orrery/lww.h>
+
 bool
 sim_model_is_result(const SimModel *model, const ModelWrite *write, const ModelData *data)
 {
@@ -186,6 +188,46 @@ fail_lost(const ModelSight *sight, const ModelWrite *lost)
                    "expected %s; no fault explains the loss of %s", expected, write);
 }
 
+/* True if the field is as `last` or one of its ancestors down to `first` has left it. */
+static bool
+has_field_of(const ModelData *found, const ModelText *name, const ModelWrite *first,
+             const ModelWrite *last)
+{
+    const ModelItem *item = sim_model_item(found, name);
+
+    for (const ModelWrite *write = last; write != first->parent; write = write->parent) {
+        const ModelItem *other = sim_model_item(&write->after, name);
+
+        if (item == NULL ? other == NULL
+                         : other != NULL && sim_model_same_text(&item->value, &other->value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A successor has begun lww without the last async writes, which a rebuild now brings field by
+ * field. Returns the write before them if that explains the hash, or else NULL. */
+static ModelWrite *
+find_partly_merged(const ModelSight *sight)
+{
+    const OrrLww *machine = orr_node_lww(sight->host->host->node);
+    ModelWrite *last = model_write_at(sight->key->writes, sight->key->writes->len - 1);
+    ModelWrite *first = last;
+    bool fits = machine != NULL && sight->found->type == MODEL_HASH && sight->command != NULL;
+
+    while (first->risk == MODEL_AT_RISK && first->parent != NULL) {
+        first = first->parent;
+    }
+    for (uint32_t i = 0; fits && i < sight->found->count; i++) {
+        fits = has_field_of(sight->found, &sight->found->items[i].name, first, last);
+    }
+    for (uint32_t i = 0; fits && i < last->after.count; i++) {
+        fits = has_field_of(sight->found, &last->after.items[i].name, first, last);
+    }
+    return fits && first != last ? first : NULL;
+}
+
 /* Writes can have equal results. The model prefers the one that loses the least. */
 static void
 explain(const ModelSight *sight)
@@ -214,6 +256,7 @@ explain(const ModelSight *sight)
             best_depth = common_ancestor(key->tip, kept)->depth;
         }
     }
+    best = best == NULL && sight->is_primary ? find_partly_merged(sight) : best;
     if (best == NULL && key->base > 0 &&
         (!sight->is_primary || is_cache || sim_model_may_lose_base(sight->host->model, key))) {
         key->is_ignored = sight->is_primary; /* it may be any merge of the writes under lww */
