@@ -183,6 +183,8 @@ sweep_hash(OrrLww *self, const Item *head)
         return;
     }
     orr_lww_walk_fields(self, &head->name, check_expired, &expired);
+    /* The removal would not cover the evicted fields that an absent member has written. */
+    expired.must_stay |= expired.count == 0 && self->cache.evicted && self->some_absent;
     if (!expired.must_stay && (expired.count <= self->batch_size ||
                                !orr_lww_purge(self, &head->name, NULL, expired.end))) {
         (void)orr_lww_read_current(self, &head->name);
