@@ -247,6 +247,23 @@ may_lack_restored_deadline(const ModelWindow *window, unsigned index, unsigned c
     return false;
 }
 
+/* A hash that begins after an eviction may meet the old deadline at a member that has no old
+ * field, and that member may drop it again. */
+static bool
+has_met_evicted_deadline(const ModelWindow *window, unsigned index, unsigned carrier)
+{
+    const ModelWrite *first = window->writes[index];
+    const ModelData *met = &window->writes[carrier]->before;
+    bool is_new = index > 0 && first->key->evicted_ns >= 0 &&
+                  first->before.type == MODEL_NONE && first->after.type == MODEL_HASH &&
+                  first->after.deadline_ms == 0 && met->count == first->after.count;
+
+    for (unsigned i = index; i <= carrier; i++) {
+        is_new &= !sets_deadline(window->writes[i], NULL);
+    }
+    return is_new;
+}
+
 /* Rule 4. */
 bool
 sim_model_must_expire(const ModelWindow *window, unsigned index, const ModelText *field)
@@ -257,7 +274,8 @@ sim_model_must_expire(const ModelWindow *window, unsigned index, const ModelText
         if (deadline_ms != 0 && deadline_ms + window->slack_ms < window->sight->now_ms &&
             has(window->known, i) && (i == index || knew(window, i, index)) &&
             is_undisputed(window, i, deadline_ms, field) &&
-            (field != NULL || !may_lack_restored_deadline(window, index, i))) {
+            (field != NULL || (!may_lack_restored_deadline(window, index, i) &&
+                               !has_met_evicted_deadline(window, index, i)))) {
             return true;
         }
     }

@@ -330,11 +330,24 @@ may_restore_deadline(uint32_t host, const ModelKey *key)
     return false;
 }
 
+/* A member keeps the expiry of an evicted hash for a while. Behind a cut that is a copy out of
+ * reach, which a new field may join. */
+static bool
+hides_evicted_expiry(const ModelHost *host, const ModelKey *key)
+{
+    OrrVersioned head;
+
+    return key->evicted_ns >= 0 && !is_calm(host) &&
+           orr_lww_get(machine_of(host), key->name, &head) == ORR_OK &&
+           orr_versioned_expire_ms(&head) > sim_model_clock(host->host);
+}
+
 /* Finds a member with the data that all have, apart from those that have evicted the key. */
 static ModelHost *
 find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_have_it)
 {
     ModelHost *witness = NULL;
+    bool has_expiry = false;
 
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         ModelHost *host = &model->hosts[i];
@@ -357,6 +370,7 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
             return NULL;
         }
         sim_model_expire(&found.data, sim_model_clock(host->host));
+        has_expiry |= found.data.type == MODEL_NONE && hides_evicted_expiry(host, key);
         *all_have_it &= witness == NULL || found.data.type == agreed->data.type;
         if (witness == NULL || (agreed->data.type == MODEL_NONE && key->evicted_ns >= 0)) {
             witness = host;
@@ -366,7 +380,7 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
             return NULL;
         }
     }
-    return witness;
+    return has_expiry && agreed->data.deadline_ms == 0 ? NULL : witness;
 }
 
 static bool
