@@ -12,6 +12,7 @@
 /* A replica lags for up to 3.5 node timeouts, and bulk clients fill the default backlog in 8 s.
  */
 #define BULK_TIMEOUT_MAX_MS 2000u
+#define REPAIR_SIZE (8u << 20)
 #define TOMBSTONES_MAX_MS 600000
 /* A move key by key takes a dozen round trips for each slot, and each lost packet 200 ms. */
 #define LOSSY_MOVES_MS 60000u
@@ -167,6 +168,17 @@ time_for_tombstones_ms(const SimDraw *self)
                : 0;
 }
 
+/* A member of lww may have to fetch all large values at `lww-compare-rate`. */
+static unsigned
+time_for_repair_ms(const SimDraw *self)
+{
+    size_t rate = self->cluster->settings.lww_compare_rate;
+
+    return (self->traits & HUNT_LWW) != 0 && rate != 0
+               ? 1000 * (unsigned)MIN(REPAIR_SIZE / rate, 600)
+               : 0;
+}
+
 /* A Raft voter that has lost its disk gets its vote back from a majority. If that is lost, only
  * an operator can go on. A single node founds a new log by itself, unless a spare has joined.
  */
@@ -174,7 +186,7 @@ static bool
 may_lose_majority(const SimDraw *self)
 {
     g_autofree char *text = sim_draft_write(self->draft, true);
-    g_auto(GStrv) parts = g_regex_split_simple("losing (?:disk|id)", text, 0, 0);
+    g_auto(GStrv) parts = g_regex_split_simple("losing (?:disk|id)|restoring", text, 0, 0);
     uint32_t most = self->cluster->settings.max_voters;
     uint32_t lost = g_strv_length(parts) - 1;
     uint32_t members = 0;
@@ -217,7 +229,7 @@ finish(SimDraw *self)
     }
     sim_draw_append(self, "workload", probe);
     sim_templates_set(&self->templates, "probe", name);
-    set_milliseconds(self->draft, "run", probe_ms + PROBE_MS);
+    set_milliseconds(self->draft, "run", probe_ms + PROBE_MS + time_for_repair_ms(self));
     set_milliseconds(sim_draw_section(self->draft, "settle", CONFIG_NODE_MAP), "at",
                      self->settle_ms);
     sim_templates_add(&self->templates, "before-start", "%ums",

@@ -5,13 +5,13 @@
  *                                                                             ^ ^ it takes over
  *
  * Changes often undo each other. So the cluster may look as the node has left it, although its
- * data are much newer.
+ * data are much newer. In some runs the node takes part, and is then restored from a backup.
  */
 #include "timeline.h"
 
 #define FOR "  for {lasts}"
-#define MATES "shard {leaver-shard} except {leaver}"
-#define OTHERS "{" MATES "|" MATES "|{members} except {leaver}}"
+#define MATES "shard {leaver-shard}{present}"
+#define OTHERS "{" MATES "|" MATES "|{members}{present}}"
 #define MEET "meet {leaver} via {members} except {leaver}"
 
 static const SimHuntRow promotions[] = {
@@ -25,6 +25,17 @@ static const SimHuntRow departures[] = {
     {2, "power off {leaver}  restart after {lasts}", 0, 0, HUNT_POWER, NULL},
     {2, "pause {leaver}{| asleep}" FOR, 0, 0, 0, NULL},
     {2, "hold {leaver} <-> any" FOR, 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow backups[] = {
+    {1, "kill {leaver} taking a backup  restart after 0s", 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow restores[] = {
+    {1, "kill {leaver} restoring the backup  restart after {0s|{election}}", 0, HUNT_NEW_IDS,
+     HUNT_WIPED | HUNT_LOST_DISK, NULL},
     {0},
 };
 
@@ -64,12 +75,12 @@ static const SimHuntRow moves[] = {
 };
 
 static const SimHuntRow member_changes[] = {
-    {6, "failover {replica} except {leaver}", 0, 0, 0, NULL},
-    {3, "kill {primary} except {leaver}  restart after {election}", 0, 0, 0, NULL},
+    {6, "failover {replica}{present}", 0, 0, 0, NULL},
+    {3, "kill {primary}{present}  restart after {election}", 0, 0, 0, NULL},
     {3, "stop " OTHERS "  restart after 0s", 0, 0, 0, NULL},
     {1, "admin " OTHERS " BGSAVE", 0, 0, 0, NULL},
     {3, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
-    {1, "admin {member} except {leaver} CLUSTER REPLICATE {any-member}", 0, 0,
+    {1, "admin {member}{present} CLUSTER REPLICATE {any-member}", 0, 0,
      HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
     {0},
 };
@@ -125,8 +136,10 @@ sim_draw_long_absence(Timeline *self)
     SimTemplates *templates = &draw->templates;
     unsigned away_ms = 4 * FIRST_MS;
     unsigned ban_ms = away_ms + sim_draw_between_ms(draw, 10, 250);
+    bool is_restored = sim_templates_chance(templates, 25);
     unsigned back_ms;
 
+    sim_templates_set(templates, "present", is_restored ? "" : " except {leaver}");
     sim_draw_narrow_operations(self);
     if (sim_templates_chance(templates, 30)) {
         sim_draw_from(self, promotions, "{leaver}", 2 * FIRST_MS, 0);
@@ -134,12 +147,16 @@ sim_draw_long_absence(Timeline *self)
     if (sim_templates_chance(templates, 30)) {
         sim_draw_from(self, power_cuts, "{leaver}", away_ms + 1, 0);
     }
-    if (sim_templates_chance(templates, 60)) {
+    if (!is_restored && sim_templates_chance(templates, 60)) {
         sim_draw_from(self, bans, "{leaver}", ban_ms, 0);
     }
     back_ms = draw_changes(self, ban_ms + 100);
     sim_draw_aim_at(draw, draw->leaver_shard);
-    sim_draw_from(self, departures, "{leaver}", away_ms, back_ms - away_ms);
+    sim_draw_from(self, is_restored ? backups : departures, "{leaver}", away_ms,
+                  back_ms - away_ms);
+    if (is_restored) {
+        sim_draw_from(self, restores, "{leaver}", back_ms, 0);
+    }
     g_array_set_size(self->moments, 0);
     g_array_append_val(self->moments, back_ms);
     sim_draw_from(self, meetings, "{leaver}", back_ms + 1 + sim_draw_span_ms(draw, 1000), 0);

@@ -16,7 +16,7 @@
     "every conflict|sums agree|" LISTING_RULES ")"
 /* With these words an operator or a machine may break a premise of single ownership. */
 #define OVERRIDES                                                                              \
-    "failover .*takeover|^forget |^leave |cluster (forget|reset)|losing (disk|id)|"            \
+    "failover .*takeover|^forget |^leave |cluster (forget|reset)|losing (disk|id)|restoring|"  \
     "^fsync lies|^clock .*(?<!wall) jump|drift .*(\\d{5}ppm|%)"
 
 /* These commands are short, so that the rest of the timeline still reaches its state. */
@@ -104,7 +104,7 @@ syncs_each_write(const SimDraw *draw)
 static bool
 may_lose_only_copy(const SimDraw *draw)
 {
-    return has_fault(draw, "losing (data|disk|id)|^fsync lies|^leave ") ||
+    return has_fault(draw, "losing (data|disk|id)|restoring|^fsync lies|^leave ") ||
            (!syncs_each_write(draw) &&
             has_fault(draw, "^power off|^tear |tearing|losing unsynced|^disk "));
 }

@@ -415,6 +415,7 @@ sim_model_on_death(SimHost *host)
         if (!self->runs_lww || orr_node_lww(host->node) != NULL) {
             sim_model_look(self);
         }
+        self->died_offset = self->has_copy ? host->view.offset : self->died_offset;
         sim_model_note_slots(self);
         sim_model_note_mates(self);
         self->died_in_purge =

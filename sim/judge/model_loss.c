@@ -452,7 +452,9 @@ has_copy_now(ModelHost *host, const OrrNodeView *view)
         }
         return has_caught_up(host, view, host->model->hosts[primary].host);
     }
-    return view->merging && !orr_node_lww_lacks_data(host->host->node);
+    /* Under lww a smaller offset is that of an earlier era. */
+    return view->merging && !orr_node_lww_lacks_data(host->host->node) &&
+           (!host->is_restored || view->offset >= host->died_offset);
 }
 
 static void
@@ -592,6 +594,7 @@ sim_model_look(ModelHost *host)
     }
     host->has_copy |= has_copy_now(host, &view);
     host->is_blank &= !host->has_copy;
+    host->is_restored &= !host->has_copy;
     host->takes_writes = view.serving || view.merging;
     if (view.merging || (view.role == ORR_ROLE_REPLICA && (view.link_up || view.loading))) {
         host->followed_ns = host->model->world->now_ns;

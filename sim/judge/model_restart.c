@@ -123,11 +123,12 @@ sim_model_note_lost_copy(ModelHost *host, bool is_empty)
 {
     const GPtrArray *writes = host->model->writes;
 
+    host->is_restored = sim_disk_take_restore(host->host->disk);
     if (is_empty) {
         sim_model_begin_anew(host);
     } else {
         sim_model_forget_progress(host, 0);
-        host->is_forced = true;
+        host->is_forced |= !host->is_restored;
         host->has_copy = false;
         host->copy_offset = 0;
     }

@@ -210,6 +210,8 @@ typedef struct ModelHost {
     OrrTime joined_ns;    /* since then it is in this shard with this disk */
     bool has_copy;        /* it has had all data of its shard at some time since */
     uint64_t copy_offset; /* It has a copy when its stream has passed this offset; or 0. */
+    uint64_t died_offset; /* It had this offset when it last died with a copy. */
+    bool is_restored;     /* It has started from a backup, and has had no copy since. */
     bool is_forgotten;
     bool died_in_purge;               /* Its next start may write the remaining deletes. */
     const SimHost *forgotten_only_by; /* NULL if several nodes have forgotten it */

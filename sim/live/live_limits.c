@@ -95,6 +95,9 @@ undoable_death(const SimSentence *command)
     if (fate && command->part[SIM_PART_DISK].choice == SIM_DISK_TEAR) {
         return "no write of a real disk can be torn";
     }
+    if (fate && command->part[SIM_PART_DISK].choice >= SIM_DISK_BACK_UP) {
+        return "only simulated disks have backups";
+    }
     return fate && command->part[SIM_PART_DISK].choice == SIM_DISK_LOSE_UNSYNCED
                ? "the kernel keeps what a process has written"
                : NULL;

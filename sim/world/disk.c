@@ -267,6 +267,7 @@ sim_disk_free(SimHostDisk *disk)
         waiting_free(take_spare(disk));
     }
     g_ptr_array_free(disk->files, TRUE);
+    g_clear_pointer(&disk->backup, g_ptr_array_unref);
     g_array_free(disk->boot_files, TRUE);
     g_free(disk);
 }

@@ -146,6 +146,13 @@ typedef enum SimWipe {
 
 void sim_disk_wipe(SimHostDisk *disk, SimWipe what);
 
+/* Both end the process. A backup lacks the Raft log, as docs/storage.md asks for a single node.
+ */
+void sim_disk_back_up(SimHostDisk *disk, OrrTime now_ns);
+void sim_disk_restore(SimHostDisk *disk, OrrTime now_ns);
+/* True if the disk was restored since the last call. */
+bool sim_disk_take_restore(SimHostDisk *disk);
+
 /* Flips `bits` drawn bits in files of `kind`, 0 when they are empty. Returns how many. */
 uint32_t sim_disk_rot(SimHostDisk *disk, OrrFileKind kind, uint32_t bits);
 

@@ -303,6 +303,56 @@ sim_disk_wipe(SimHostDisk *disk, SimWipe what)
     }
 }
 
+static gpointer
+copy_file(gconstpointer original, gpointer unused)
+{
+    const File *file = original;
+    File *copy = g_new(File, 1);
+
+    (void)unused;
+    *copy = (File){.kind = file->kind,
+                   .generation = file->generation,
+                   .content = g_byte_array_append(g_byte_array_new(), file->content->data,
+                                                  file->content->len),
+                   .durable_size = file->content->len,
+                   .exists_durably = true};
+    return copy;
+}
+
+void
+sim_disk_back_up(SimHostDisk *disk, OrrTime now_ns)
+{
+    sim_disk_stop(disk, now_ns);
+    g_clear_pointer(&disk->backup, g_ptr_array_unref);
+    disk->backup = g_ptr_array_copy(disk->files, copy_file, NULL);
+    for (unsigned i = disk->files->len; i-- > 0;) {
+        if (sim_disk_file_at(disk, i)->removed ||
+            sim_disk_file_at(disk, i)->kind == ORR_FILE_RAFT) {
+            g_ptr_array_remove_index(disk->backup, i);
+        }
+    }
+}
+
+void
+sim_disk_restore(SimHostDisk *disk, OrrTime now_ns)
+{
+    sim_disk_kill(disk, now_ns);
+    sim_disk_wipe(disk, SIM_WIPE_ALL);
+    if (disk->backup != NULL) {
+        g_ptr_array_extend(disk->files, disk->backup, copy_file, NULL);
+    }
+    disk->is_restored = true;
+}
+
+bool
+sim_disk_take_restore(SimHostDisk *disk)
+{
+    bool is_restored = disk->is_restored;
+
+    disk->is_restored = false;
+    return is_restored;
+}
+
 static uint64_t
 size_of_kind(const SimHostDisk *disk, OrrFileKind kind)
 {

@@ -49,14 +49,16 @@ struct SimHostDisk {
     void *user;
     uint64_t seed;
     uint64_t next_number;
-    GPtrArray *files; /* File, sorted by kind and generation */
-    GQueue waiting;   /* Waiting, in order of submission */
-    Waiting *spare;   /* a list, for use again */
+    GPtrArray *files;  /* File, sorted by kind and generation */
+    GPtrArray *backup; /* It has copies of these, or is NULL. */
+    GQueue waiting;    /* Waiting, in order of submission */
+    Waiting *spare;    /* a list, for use again */
     bool completing;
     bool quiet; /* nobody waits for the group that is being performed: no event is planned */
     unsigned group_count; /* the first so many of `waiting` are being performed */
     uint64_t life;        /* counts crashes: events of an earlier one are void */
     SimDiskHarm harm;
+    bool is_restored;
     Newest newest[ORR_FILE_KINDS];
     GArray *boot_files; /* OrrFile */
 };

@@ -90,6 +90,13 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
         sim_disk_wipe(host->disk, SIM_WIPE_ALL);
         world->listener->on_wiped(host);
         break;
+    case SIM_DISK_BACK_UP:
+        sim_disk_back_up(host->disk, world->now_ns);
+        break;
+    case SIM_DISK_RESTORE:
+        sim_disk_restore(host->disk, world->now_ns);
+        world->listener->on_wiped(host);
+        break;
     case SIM_DISK_TEAR:
         tear_disk(world, host, command, rng);
         break;
