@@ -331,7 +331,7 @@ note_own_staleness(const OrrContext *context, OrrTime now_ns, const OrrPulse *pu
 {
     OrrShard *shard = context->members->self->shard;
 
-    if (context->in_sync_ns >= 0 &&
+    if (context->in_sync_ns >= 0 && !context->merges &&
         now_ns - context->in_sync_ns <= orr_replica_validity_ns(context->settings) / 2) {
         shard->required_offset = MIN(shard->required_offset, context->offset);
     } else if ((pulse->more_flags & ORR_PULSE_STALE) != 0 &&

@@ -456,6 +456,23 @@ has_missed_change(const OrrNode *node)
            !self->has_proposed;
 }
 
+/* An era with epoch 0 was begun alone by an empty node, whose writes must merge with the old
+ * data of a silent or forgotten member. A new shard can begin so, too, and its later eras
+ * replace that one. */
+static bool
+has_begun_anew(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    bool has_successor = self->refills;
+
+    for (guint i = 0; i < self->mates->len && !self->filling; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        has_successor |= mate->era > self->era.number && (mate->flags & ORR_ERA_FILLING) == 0;
+    }
+    return self->era.epoch == 0 && !has_successor;
+}
+
 static void
 follow_era(OrrNode *node, OrrEffects *out)
 {
@@ -464,10 +481,9 @@ follow_era(OrrNode *node, OrrEffects *out)
     OrrEra era = self->heard;
 
     /* A forgotten member may have missed a whole era of async, and the deletes with it. So it
-     * goes through that era, and then fetches the data. An era with epoch 0 was begun alone by
-     * an empty node, whose writes must merge. */
+     * goes through that era, and then fetches the data. */
     if (orr_era_is_lww(&era) && node->lww.machine != NULL && era.number > self->era.number &&
-        self->era.epoch != 0) {
+        !has_begun_anew(node)) {
         orr_era_list_before_drop(node);
         era = (OrrEra){era.number - 1, self->era.epoch, self->era.offset};
     }
@@ -478,7 +494,8 @@ follow_era(OrrNode *node, OrrEffects *out)
     }
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
-                        (context->data_epoch == era.epoch && context->offset < era.offset) ||
+                        ((context->data_epoch == era.epoch || !node->role.has_led) &&
+                         context->offset < era.offset) ||
                         (era.epoch != 0 && may_have_other_history(node));
         self->doubts_era |= self->filling && has_missed_change(node);
         orr_node_clear_loss(node, out); /* a mate has the data */

@@ -1,5 +1,6 @@
 /* filling.c - a new or readmitted member of lww fetches its shard's data before it takes
  * writes. */
+#include "membership/staleness.h"
 #include "node/lww/inside.h"
 
 bool
@@ -70,6 +71,30 @@ has_living_source(const OrrNode *node)
     return node->now.mono_ns - self->source_at < node->config.settings.node_timeout_ns;
 }
 
+/* All members of one era have the same offset. So if other nodes have seen a greater one, this
+ * member is from a backup or has missed its ban, and a silent mate may have a later era. */
+static bool
+may_have_missed_era(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    OrrShard *shard = orr_node_self(node)->shard;
+
+    if (orr_node_lww_offset(node) >= orr_required_offset(shard)) {
+        return false;
+    }
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+        if (member != NULL &&
+            (!orr_member_answers(member) || mate->incarnation < member->incarnation)) {
+            return !self->filling || self->refills; /* An empty member does not wait. */
+        }
+    }
+    orr_require_offset(shard, orr_node_lww_offset(node));
+    return false;
+}
+
 /* A member without the data sends clients to one that has them, as long as there is one. */
 OrrWrites
 orr_era_decide_writes(const OrrNode *node, uint8_t flags)
@@ -80,10 +105,11 @@ orr_era_decide_writes(const OrrNode *node, uint8_t flags)
     if (orr_node_has_duplicate(node)) {
         return ORR_WRITES_NEVER; /* The other members would take the writes of only one. */
     }
-    if (node->lww.inside->filling && orr_lww_awaits_log(node)) {
+    if ((node->lww.inside->filling && orr_lww_awaits_log(node)) || orr_lww_has_lost_log(node)) {
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }
-    if ((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) {
+    if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) ||
+        may_have_missed_era(node)) {
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&

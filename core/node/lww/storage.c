@@ -434,9 +434,36 @@ orr_era_list_before_drop(OrrNode *node)
     }
 }
 
+/* A member that has taken no part in the change was forgotten, or is restored from a backup.
+ * Its data keep their old offset, so that they rank below every true copy, unless an operator
+ * has promoted it. If the shard runs lww again, it must fetch them anew. */
+static void
+leave_lww(OrrNode *node, uint64_t old_offset)
+{
+    OrrLwwInside *self = node->lww.inside;
+    uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
+    bool lacks_data =
+        (self->filling && !self->refills) || self->heard.number > self->era.number;
+    bool is_outdated = !self->promised && !(orr_node_is_primary(node) && node->role.promoted);
+
+    orr_conflict_log_new(node);
+    to_async(node, lacks_data ? 0 : is_outdated ? old_offset : end + orr_node_is_primary(node));
+    if (lacks_data ||
+        is_outdated) { /* A primary now waits for its replicas, as after a start. */
+        node->role.has_led = node->role.ready = false;
+    }
+    if (lacks_data) {
+        orr_node_note_missing_files(node);
+    }
+    self->changed_ms = node->context.cluster_ms;
+    self->agreed.primary = ORR_ID_NONE;
+}
+
 void
 orr_era_enter(OrrNode *node, const OrrEra *era)
 {
+    uint64_t old_offset = orr_node_lww_offset(node);
+
     node->lww.inside->era = *era;
     node->lww.inside->was_blank = node->lww.inside->begins_alone = false;
     if (orr_era_is_lww(era) && node->lww.machine == NULL) {
@@ -447,18 +474,7 @@ orr_era_enter(OrrNode *node, const OrrEra *era)
         return;
     }
     if (!orr_era_is_lww(era) && node->lww.machine != NULL) {
-        uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
-        bool lacks_data = node->lww.inside->filling && !node->lww.inside->refills;
-
-        orr_conflict_log_new(node);
-        to_async(node, lacks_data ? 0 : end + orr_node_is_primary(node));
-        if (lacks_data) { /* A primary now waits for its replicas, as after a start without
-                             files. */
-            node->role.has_led = node->role.ready = false;
-            orr_node_note_missing_files(node);
-        }
-        node->lww.inside->changed_ms = node->context.cluster_ms;
-        node->lww.inside->agreed.primary = ORR_ID_NONE;
+        leave_lww(node, old_offset);
     }
     orr_era_log(node);
     node->lww.inside->changed_ms = 0;
