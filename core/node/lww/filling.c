@@ -7,7 +7,8 @@ bool
 orr_node_lww_lacks_data(const OrrNode *node)
 {
     return node->lww.machine != NULL &&
-           (node->lww.inside->filling || orr_lww_is_rebuilding(node->lww.machine));
+           (node->lww.inside->filling || node->lww.inside->may_be_restored ||
+            orr_lww_is_rebuilding(node->lww.machine));
 }
 
 /* A node without its disk has the slots of its configuration, which may have moved since. */
@@ -28,8 +29,10 @@ orr_era_end_filling(OrrNode *node, OrrEffects *out)
     bool has_all = true; /* of every mate; then there is nothing more to fetch */
     OrrLwwPeerView peer;
 
-    if (!self->filling || self->was_forgotten || self->doubts_era || orr_lww_awaits_log(node) ||
-        may_have_old_slots(node)) {
+    self->may_be_restored =
+        machine != NULL && (self->may_be_restored || orr_lww_has_lost_log(node));
+    if (!(self->filling || self->may_be_restored) || self->was_forgotten || self->doubts_era ||
+        orr_lww_awaits_log(node) || may_have_old_slots(node)) {
         return;
     }
     for (size_t i = 0; orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
@@ -42,7 +45,7 @@ orr_era_end_filling(OrrNode *node, OrrEffects *out)
     }
     if (has_all ||
         (has_source && orr_lww_covers(machine, orr_array_bytes(self->needed)) == ORR_OK)) {
-        self->filling = self->refills = false;
+        self->filling = self->refills = self->may_be_restored = false;
         orr_era_log(node);
         orr_era_sync(node, out); /* The fetched data are older than `appendfsync` may lose. */
         if (has_source && orr_keyspace_count(node->keyspace) > 0) {
