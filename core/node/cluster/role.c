@@ -90,7 +90,7 @@ may_have_lost_data(const OrrNode *node, const OrrMember *mate)
                           node->context.offset > 0 && orr_node_self(node)->shard->since > 1;
 
     return ((node->emptied.held != 0 && node->context.offset == 0) ||
-            orr_node_lacks_old_data(node) ||
+            orr_node_lacks_old_data(node) || node->era.is_outdated ||
             ((node->emptied.has_short_log || has_older_copy) && node->era.kind->streams &&
              !orr_node_may_lose_data(node))) &&
            mate->pulse_at == 0 && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);

@@ -153,6 +153,7 @@ typedef struct OrrEraChange {
 typedef struct OrrEraState {
     const OrrEraKind *kind;
     OrrWrites writes;
+    bool is_outdated;   /* A silent mate may have a later era than this member of lww. */
     bool announces_lww; /* This primary is about to begin lww, and its probes say so. */
     /* NULL until this node, its files or another member of its shard name a second kind. */
     const OrrEraChange *change;

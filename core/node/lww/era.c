@@ -620,7 +620,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         self->was_blank = false;
         orr_era_log(node);
     }
-    orr_era_end_filling(node, out);
+    orr_era_update_filling(node, out);
     if (was_lww && node->lww.machine == NULL) {
         orr_prepare_step(node); /* it may have followed against its wish */
     }

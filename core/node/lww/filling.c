@@ -19,9 +19,33 @@ may_have_old_slots(const OrrNode *node)
            !orr_detector_synced(node->detector) && !orr_node_is_alone(node);
 }
 
+/* All members of one era have the same offset. So if other nodes have seen a greater one, this
+ * member is from a backup or has missed its ban, and a silent mate may have a later era. */
+static bool
+may_have_missed_era(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    OrrShard *shard = orr_node_self(node)->shard;
+
+    if (orr_node_lww_offset(node) >= orr_required_offset(shard)) {
+        return false;
+    }
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+        if (member != NULL &&
+            (!orr_member_answers(member) || mate->incarnation < member->incarnation)) {
+            return !self->filling || self->refills; /* An empty member does not wait. */
+        }
+    }
+    orr_require_offset(shard, orr_node_lww_offset(node));
+    return false;
+}
+
 /* Only a mate that the machine itself has heard in this era counts as a source. */
 void
-orr_era_end_filling(OrrNode *node, OrrEffects *out)
+orr_era_update_filling(OrrNode *node, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
     OrrLww *machine = node->lww.machine;
@@ -29,6 +53,7 @@ orr_era_end_filling(OrrNode *node, OrrEffects *out)
     bool has_all = true; /* of every mate; then there is nothing more to fetch */
     OrrLwwPeerView peer;
 
+    node->era.is_outdated = machine != NULL && may_have_missed_era(node);
     self->may_be_restored =
         machine != NULL && (self->may_be_restored || orr_lww_has_lost_log(node));
     if (!(self->filling || self->may_be_restored) || self->was_forgotten || self->doubts_era ||
@@ -74,30 +99,6 @@ has_living_source(const OrrNode *node)
     return node->now.mono_ns - self->source_at < node->config.settings.node_timeout_ns;
 }
 
-/* All members of one era have the same offset. So if other nodes have seen a greater one, this
- * member is from a backup or has missed its ban, and a silent mate may have a later era. */
-static bool
-may_have_missed_era(const OrrNode *node)
-{
-    const OrrLwwInside *self = node->lww.inside;
-    OrrShard *shard = orr_node_self(node)->shard;
-
-    if (orr_node_lww_offset(node) >= orr_required_offset(shard)) {
-        return false;
-    }
-    for (guint i = 0; i < self->mates->len; i++) {
-        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
-        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
-
-        if (member != NULL &&
-            (!orr_member_answers(member) || mate->incarnation < member->incarnation)) {
-            return !self->filling || self->refills; /* An empty member does not wait. */
-        }
-    }
-    orr_require_offset(shard, orr_node_lww_offset(node));
-    return false;
-}
-
 /* A member without the data sends clients to one that has them, as long as there is one. */
 OrrWrites
 orr_era_decide_writes(const OrrNode *node, uint8_t flags)
@@ -111,8 +112,7 @@ orr_era_decide_writes(const OrrNode *node, uint8_t flags)
     if ((node->lww.inside->filling && orr_lww_awaits_log(node)) || orr_lww_has_lost_log(node)) {
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }
-    if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) ||
-        may_have_missed_era(node)) {
+    if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) || node->era.is_outdated) {
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&

@@ -204,8 +204,8 @@ void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);
 void orr_era_sync(OrrNode *node, OrrEffects *out);
 
 /* filling.c */
-/* Clears `filling` once this member has the data. */
-void orr_era_end_filling(OrrNode *node, OrrEffects *out);
+/* Notices that this member may be from a backup, and clears `filling` once it has the data. */
+void orr_era_update_filling(OrrNode *node, OrrEffects *out);
 /* `flags` are those of this member's status. */
 OrrWrites orr_era_decide_writes(const OrrNode *node, uint8_t flags);
 

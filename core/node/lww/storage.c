@@ -22,6 +22,7 @@
  */
 #include "data/replication_node.h"
 #include "lww/host.h"
+#include "membership/staleness.h"
 #include "node/data/copies.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
@@ -444,7 +445,8 @@ leave_lww(OrrNode *node, uint64_t old_offset)
     uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
     bool lacks_data =
         (self->filling && !self->refills) || self->heard.number > self->era.number;
-    bool is_outdated = !self->promised && !(orr_node_is_primary(node) && node->role.promoted);
+    bool is_outdated =
+        !self->promised && !(orr_node_is_primary(node) && node->role.promoted_at != 0);
 
     orr_conflict_log_new(node);
     to_async(node, lacks_data ? 0 : is_outdated ? old_offset : end + orr_node_is_primary(node));
@@ -454,6 +456,9 @@ leave_lww(OrrNode *node, uint64_t old_offset)
     }
     if (lacks_data) {
         orr_node_note_missing_files(node);
+    } else if (is_outdated && orr_node_is_primary(node)) {
+        orr_require_offset(orr_node_self(node)->shard,
+                           MAX(end + 1, orr_required_offset(orr_node_self(node)->shard)));
     }
     self->changed_ms = node->context.cluster_ms;
     self->agreed.primary = ORR_ID_NONE;
