@@ -2,14 +2,14 @@
 #
 # Source: a failure of the hunt.
 #
-# Shows: a restored node repeats an incarnation.
+# Shows: two starts from one backup could have one incarnation.
 #
 # Must hold: it gets the table of open slots again.
 
 scenario: restored replica lacks an open slot
 version: 1
 source: a failure of the hunt
-shows: a restored node repeats an incarnation
+shows: two starts from one backup could have one incarnation
 holds: it gets the table of open slots again
 seed: 11941
 run: 10s

@@ -445,8 +445,11 @@ leave_lww(OrrNode *node, uint64_t old_offset)
     uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
     bool lacks_data =
         (self->filling && !self->refills) || self->heard.number > self->era.number;
-    bool is_outdated =
-        !self->promised && !(orr_node_is_primary(node) && node->role.promoted_at != 0);
+    bool was_elected_later =
+        self->heard.number == self->era.number && end > orr_node_lww_offset(node);
+    bool is_outdated = orr_node_is_primary(node) ? node->role.promoted_at == 0 &&
+                                                       (!self->promised || was_elected_later)
+                                                 : !self->promised;
 
     orr_conflict_log_new(node);
     to_async(node, lacks_data ? 0 : is_outdated ? old_offset : end + orr_node_is_primary(node));

@@ -104,9 +104,8 @@ orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessa
     }
     known = find_mate(moves, peer)->known;
     /* The table goes before the data, even an empty one. The peer may have a slot open that is
-     * long closed, and would open it again when it is elected. A peer that is restored from a
-     * backup may lack a table that it has confirmed in the same incarnation. */
-    if (moves->number > 0 || peer->shard->since > 1) {
+     * long closed, and would open it again when it is elected. */
+    if (moves->number == 0 ? peer->shard->since > 1 : known < moves->number) {
         send_table(node, peer, out);
     }
     return known < table_of_data(node) && !orr_node_may_lose_data(node);
