@@ -6,7 +6,6 @@ core_sources += files(
   'identity.c',
   'listeners.c',
   'persist.c',
-  'persist_bans.c',
   'persist_offsets.c',
   'persist_recovery.c',
   'proposals.c',

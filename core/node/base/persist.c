@@ -573,7 +573,6 @@ orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_n
     set(persist->config, TAG_OF, context->sender->cluster.bytes, ORR_ID_SIZE);
     set_scratch(persist, persist->config, TAG_OTHERS);
     orr_persist_set_offsets(persist, members);
-    orr_persist_set_bans(persist, members);
     if (orr_state_pending(persist->config)) {
         uint64_t op = persist->config_op = orr_gate_next_op(persist->gate);
 

@@ -174,8 +174,7 @@ bool orr_persist_config_has_failed(const OrrPersist *persist);
 bool orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members);
 /* Gives these shards their required offsets. Call it when the members are restored. */
 void orr_persist_restore_offsets(const OrrPersist *persist, OrrMembers *members);
-/* These two do the same for the members whose bans have ended. */
-bool orr_persist_has_old_bans(const OrrPersist *persist, const OrrMembers *members);
+/* Marks the members that may have missed their bans, at the same moment. */
 void orr_persist_restore_bans(const OrrPersist *persist, OrrMembers *members, OrrTime now_ns);
 
 #endif

@@ -6,6 +6,11 @@
  * membership/staleness.h.
  *
  *     for each such shard: id | the epoch of its primary's election u64 | offset u64
+ *
+ * It also tells which members may have been forgotten, after their bans have ended. Without a
+ * Raft log, such a member may not know that itself. Each mask has the bits of orr_ban_bit().
+ *
+ *     for each such shard: id | expired bans u64 | members that are back and behind u64
  */
 #include "membership/staleness.h"
 #include "node/base/persist_private.h"
@@ -36,14 +41,31 @@ is_down(const OrrShard *shard)
            shard->required_offset > 0;
 }
 
+static uint64_t
+members_behind(const OrrMembers *members, const OrrShard *shard)
+{
+    uint64_t mask = 0;
+
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        mask |=
+            orr_member_may_lack_moves(members, mate, mate->offset) ? orr_ban_bit(&mate->id) : 0;
+    }
+    return mask;
+}
+
 /* Returns an empty entry for a shard that is not stored. */
 static OrrBytes
-encode(const OrrMembers *members, const OrrShard *shard, uint8_t text[ENTRY_SIZE])
+encode(uint8_t tag, const OrrMembers *members, const OrrShard *shard, uint8_t text[ENTRY_SIZE])
 {
     OrrWriter writer = {.used = 0};
 
     writer.buffer = text;
-    if (has_stale_replica(members, shard) || is_down(shard)) {
+    if (tag == TAG_BANS && shard->expired_bans != 0 && shard->mates != NULL &&
+        !members->voters_named) {
+        orr_put_id(&writer, &shard->id);
+        orr_put_u64(&writer, shard->expired_bans);
+        orr_put_u64(&writer, members_behind(members, shard));
+    } else if (tag == TAG_OFFSETS && (has_stale_replica(members, shard) || is_down(shard))) {
         orr_put_id(&writer, &shard->id);
         orr_put_u64(&writer, shard->required_since);
         orr_put_u64(&writer, shard->required_offset);
@@ -51,15 +73,15 @@ encode(const OrrMembers *members, const OrrShard *shard, uint8_t text[ENTRY_SIZE
     return orr_bytes(text, writer.used);
 }
 
-bool
-orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members)
+static bool
+is_old(uint8_t tag, const OrrPersist *persist, const OrrMembers *members)
 {
-    OrrBytes stored = value_of(persist->config, TAG_OFFSETS).rest;
+    OrrBytes stored = value_of(persist->config, tag).rest;
     size_t at = 0;
 
     for (size_t i = 0; i < members->shard_count; i++) {
         uint8_t text[ENTRY_SIZE];
-        OrrBytes entry = encode(members, members->shards[i], text);
+        OrrBytes entry = encode(tag, members, members->shards[i], text);
 
         if (entry.size > 0 && (at + entry.size > stored.size ||
                                memcmp(stored.data + at, text, entry.size) != 0)) {
@@ -71,20 +93,33 @@ orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members
 }
 
 /* The list is shorter than that of the members, so it fits. */
-void
-orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members)
+static void
+set_list(uint8_t tag, OrrPersist *persist, const OrrMembers *members)
 {
-    if (orr_persist_has_old_offsets(persist, members)) {
+    if (is_old(tag, persist, members)) {
         g_autoptr(GByteArray) list = g_byte_array_new();
 
         for (size_t i = 0; i < members->shard_count; i++) {
             uint8_t text[ENTRY_SIZE];
 
             g_byte_array_append(list, text,
-                                (guint)encode(members, members->shards[i], text).size);
+                                (guint)encode(tag, members, members->shards[i], text).size);
         }
-        (void)orr_state_set(persist->config, TAG_OFFSETS, orr_bytes(list->data, list->len));
+        (void)orr_state_set(persist->config, tag, orr_bytes(list->data, list->len));
     }
+}
+
+bool
+orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members)
+{
+    return is_old(TAG_OFFSETS, persist, members) || is_old(TAG_BANS, persist, members);
+}
+
+void
+orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members)
+{
+    set_list(TAG_OFFSETS, persist, members);
+    set_list(TAG_BANS, persist, members);
 }
 
 void
@@ -101,6 +136,29 @@ orr_persist_restore_offsets(const OrrPersist *persist, OrrMembers *members)
         if (shard != NULL && !list.failed) {
             shard->required_since = since;
             shard->required_offset = offset;
+        }
+    }
+}
+
+void
+orr_persist_restore_bans(const OrrPersist *persist, OrrMembers *members, OrrTime now_ns)
+{
+    OrrReader list = value_of(persist->config, TAG_BANS);
+
+    while (!list.failed && list.rest.size > 0) {
+        OrrId id = orr_take_id(&list);
+        uint64_t expired = orr_take_u64(&list);
+        uint64_t behind = orr_take_u64(&list);
+        OrrShard *shard = list.failed ? NULL : orr_members_shard(members, &id);
+
+        if (shard == NULL) {
+            continue;
+        }
+        shard->expired_bans = expired;
+        for (OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+            if (mate != members->self && (behind & orr_ban_bit(&mate->id)) != 0) {
+                mate->returned_at = MAX(now_ns, 1);
+            }
         }
     }
 }

@@ -45,7 +45,7 @@ enum {
     TAG_OTHERS = 1,                        /* in CONFIG */
     TAG_OF = 2,                            /* the cluster that they belong to */
     TAG_OFFSETS = 3,                       /* See persist_offsets.c. */
-    TAG_BANS = 4,                          /* See persist_bans.c. */
+    TAG_BANS = 4,                          /* See persist_offsets.c. */
 };
 
 struct OrrPersist {
@@ -68,7 +68,6 @@ struct OrrPersist {
     OrrSlotSet owned_next;
 };
 
-void orr_persist_set_bans(OrrPersist *persist, const OrrMembers *members);
 void orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members);
 
 static inline OrrReader

@@ -36,7 +36,6 @@ is_config_outdated(const OrrNode *node)
 
     return node->saved.members_change != members->change ||
            orr_persist_config_has_failed(node->persist) ||
-           orr_persist_has_old_bans(node->persist, members) ||
            (orr_members_is_voter(members, members->self) &&
             orr_persist_has_old_offsets(node->persist, members));
 }
