@@ -109,7 +109,8 @@ orr_era_decide_writes(const OrrNode *node, uint8_t flags)
     if (orr_node_has_duplicate(node)) {
         return ORR_WRITES_NEVER; /* The other members would take the writes of only one. */
     }
-    if ((node->lww.inside->filling && orr_lww_awaits_log(node)) || orr_lww_has_lost_log(node)) {
+    if ((node->lww.inside->filling || node->lww.inside->may_be_restored) &&
+        orr_lww_awaits_log(node)) {
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }
     if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) || node->era.is_outdated) {

@@ -297,7 +297,7 @@ void orr_lww_cache_time(OrrNode *node);
 extern const struct OrrEraMoves orr_lww_moves;
 /* True if the cluster has a Raft log, and this process has yet to enter it. */
 bool orr_lww_awaits_log(const OrrNode *node);
-/* True until this node has entered a log whose files it has lost, as by a restore. */
+/* True if this node has started without the files of its log, as after a restore. */
 bool orr_lww_has_lost_log(const OrrNode *node);
 /* True if this node is in the Raft log, and the peer is not. A forgotten member enters the log
  * only after it has listed the writes that no other member has, so none may take them before.

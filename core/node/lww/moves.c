@@ -51,16 +51,7 @@ orr_lww_awaits_log(const OrrNode *node)
 bool
 orr_lww_has_lost_log(const OrrNode *node)
 {
-    const OrrConsensus *consensus = node->consensus;
-
-    if (consensus == NULL || consensus->joined) {
-        return false;
-    }
-    if (consensus->commit.index == 0) { /* The node has stored nothing about its first log. */
-        return consensus->saved.needs_log && node->context.rebooted;
-    }
-    return consensus->commit.has_others &&
-           consensus->commit.disk != orr_raft_status(consensus->log.raft).disk;
+    return node->consensus != NULL && !node->consensus->joined && orr_raft_log_is_lost(node);
 }
 
 bool

@@ -363,6 +363,8 @@ void orr_raft_log_receive(OrrNode *node, const OrrMember *peer, OrrBytes frame,
 void orr_raft_log_fetch(OrrNode *node, const OrrMember *peer);
 /* Notes in STATE how far the files reach, if that has changed. */
 void orr_raft_log_save_commit(OrrNode *node, OrrEffects *out);
+/* True if STATE belongs to other files of the log than the node has. */
+bool orr_raft_log_is_lost(const OrrNode *node);
 /* True if the disk of this node takes no entries. */
 bool orr_raft_log_is_blocked(const OrrNode *node);
 void orr_raft_log_work(OrrNode *node, OrrEffects *out);

@@ -117,6 +117,17 @@ orr_raft_log_save_commit(OrrNode *node, OrrEffects *out)
     }
 }
 
+bool
+orr_raft_log_is_lost(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+
+    if (self->commit.index == 0) { /* The node has stored nothing about its first log. */
+        return self->saved.needs_log && node->context.rebooted && self->phase != ORR_PHASE_LOG;
+    }
+    return self->commit.has_others && self->commit.disk != self->log.raft->state.disk;
+}
+
 /* Files that were cut short, or come from a backup, count as damaged. */
 static void
 check_end(OrrNode *node)
