@@ -14,6 +14,7 @@
 #include "plant.h"
 #include "probe.h"
 #include "process.h"
+#include "restored.h"
 #include "seeds.h"
 #include "waits.h"
 
@@ -36,6 +37,7 @@ struct LiveHost {
     bool loading;                         /* the node reads its files */
     OrrTime said_at;                      /* that it does, to the service manager */
     char *failed;                         /* why it does not start; or NULL */
+    bool is_restored;                     /* The directory has the mark of restored.h. */
     bool leaving;
     bool leave_told; /* the node knows */
     LiveWaits waits;
@@ -71,6 +73,10 @@ on_stepped(void *user, const OrrEvent *event, OrrStatus status, OrrTime began_ns
     live_waits_step(&host->waits, began_ns, ended_ns, event->type == ORR_EVENT_REQUEST);
     if (host->loading && event->type == ORR_EVENT_TIME) {
         go_on_loading(host, status);
+    }
+    if (host->is_restored && !orr_node_is_restored(host->node)) {
+        host->is_restored = false;
+        live_restored_clear(host->driver.files);
     }
 }
 
@@ -434,6 +440,10 @@ boot(LiveHost *host, char **why)
     }
     config.settings.planted = live_planted();
     host->node = orr_node_new(&config);
+    host->is_restored = live_restored_detect(host->driver.files);
+    if (host->is_restored) {
+        orr_node_set_restored(host->node);
+    }
     orr_node_set_codecs(host->node, live_codecs());
     probe.connections = host->driver.clients;
     probe.unread_size = live_clients_unread_size;

@@ -75,6 +75,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_persist_lacks_seed(node->persist, node->meets.lacks_seed);
     node->strays.may_be_old = saved->has_old_strays;
     orr_persist_old_strays(node->persist, saved->has_old_strays);
+    orr_restored_begin(node, saved->found && saved->file_count > 0);
     node->coordinator->restore(node, saved);
     orr_persist_restore_offsets(node->persist, context->members);
     orr_persist_restore_bans(node->persist, context->members, node->now.mono_ns);

@@ -47,6 +47,7 @@
 #include "node/cluster/leave.h"
 #include "node/cluster/meet.h"
 #include "node/cluster/relief.h"
+#include "node/cluster/restored.h"
 #include "node/cluster/role.h"
 #include "node/cluster/saved.h"
 #include "node/cluster/slots.h"
@@ -119,6 +120,7 @@ struct OrrNode {
     OrrLeaving leaving;
     OrrDiskHealth disk;
     OrrEmptied emptied;
+    OrrRestored restored;
 
     /* slots */
     OrrSlotsState slots;

@@ -79,6 +79,7 @@ keep_house(OrrNode *node, OrrEffects *out)
     orr_node_meets_time(node, out);
     orr_node_drain_time(node, out);
     orr_shard_change_time(node, out);
+    orr_restored_keep_house(node, out);
     orr_node_saved_refresh(node);
 }
 
@@ -144,6 +145,7 @@ settle(OrrNode *node, OrrEffects *out)
 {
     OrrContext *context = &node->context;
 
+    orr_restored_settle(node);
     if (stayed_still(node, out)) {
         node->coordinator->store(node, ORR_STORE_STILL, out);
         orr_node_save_lease_length(node, false, out);

@@ -384,7 +384,8 @@ may_have_voted(const OrrNode *node, const OrrMember *peer, const OrrPulse *pulse
     return !ORR_PLANTED(&node->config.settings, VOTE_NOT_PERSISTED) &&
            peer->capabilities_of == 0 && pulse->log.id == 0 &&
            pulse->current_epoch > MAX(node->election->vote_epoch, 1) &&
-           node->now.mono_ns - node->context.boot_ns < node->context.lease_length.longest_ns;
+           (node->now.mono_ns - node->context.boot_ns < node->context.lease_length.longest_ns ||
+            orr_restored_is_waiting(node));
 }
 
 static void
@@ -453,6 +454,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
                           pulse->reserves_epoch != 0
                               ? orr_node_after_epoch(node, pulse->current_epoch, out)
                               : out);
+    orr_restored_on_pulse(node, peer, message);
     if (node->context.clocks_differ && node->context.clock_is_new &&
         message->type == ORR_MESSAGE_PONG) {
         orr_node_set_clock(node, out); /* a member of lww already serves by this clock */

@@ -30,12 +30,17 @@ majority_value(const OrrRaft *self, const OrrRaftMembers *members, const uint64_
     uint64_t falling[ORR_RAFT_MEMBERS_MAX];
     size_t count = 0;
     size_t voters = 0;
+    uint64_t of_all = UINT64_MAX; /* Restored voters count only here. */
 
     for (size_t i = 0; i < members->count; i++) {
         uint64_t disk = old ? members->member[i].old_disk : members->member[i].disk;
+        bool is_counted = counts(self, members, i, disk);
 
-        voters += disk != 0;
-        if (counts(self, members, i, disk)) {
+        if (disk != 0) {
+            voters++;
+            of_all = MIN(of_all, is_counted ? values[i] : 0);
+        }
+        if (is_counted && !orr_raft_is_restored(self, i)) {
             size_t at = count++;
 
             for (; at > 0 && falling[at - 1] < values[i]; at--) {
@@ -45,7 +50,7 @@ majority_value(const OrrRaft *self, const OrrRaftMembers *members, const uint64_
         }
     }
     g_assert(voters > 0);
-    return count > voters / 2 ? falling[voters / 2] : 0;
+    return count > voters / 2 ? falling[voters / 2] : of_all;
 }
 
 uint64_t
@@ -55,6 +60,20 @@ orr_raft_quorum(const OrrRaft *self, const OrrRaftMembers *members, const uint64
     uint64_t old_value = members->joint ? majority_value(self, members, values, true) : value;
 
     return MIN(value, old_value);
+}
+
+void
+orr_raft_set_trust(OrrRaft *raft, RaftTrust trust)
+{
+    g_assert(trust <= raft->trust || !raft->booted);
+    raft->due |= trust != raft->trust;
+    raft->trust = trust;
+}
+
+RaftTrust
+orr_raft_trust(const OrrRaft *raft)
+{
+    return raft->trust;
 }
 
 /* The leader keeps its view of each member that stays. */

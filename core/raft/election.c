@@ -11,6 +11,7 @@
 #define BIT(role) (1u << (role))
 #define BACKOFF_SHIFT_MAX 3u
 #define LEARNER_WAIT_TIMEOUTS 3
+#define TERMS_SKIPPED 100000u
 
 typedef enum Verdict {
     GRANTED,
@@ -18,6 +19,7 @@ typedef enum Verdict {
     DENIED_VOTED,
     DENIED_LOG_OLDER,
     DENIED_DISK_FAILED,
+    DENIED_RESTORED,
 } Verdict;
 
 const char *
@@ -141,12 +143,25 @@ has_majority(const OrrRaft *self)
     return orr_raft_quorum(self, &self->members, votes) == 1;
 }
 
+/* Restored voters may have forgotten terms of which a learner still has entries. The number of
+ * skipped terms is random, because one backup may be restored twice. */
+static uint64_t
+next_term(OrrRaft *self)
+{
+    for (size_t i = 0; i < self->members.count; i++) {
+        if (orr_raft_is_restored(self, i)) {
+            return self->state.term + TERMS_SKIPPED + orr_rng_below(&self->rng, TERMS_SKIPPED);
+        }
+    }
+    return self->state.term + 1;
+}
+
 /* The candidate asks for votes, and counts its own, when the new term is stored. */
 void
 orr_raft_become_candidate(OrrRaft *self, bool forced)
 {
     g_assert(self->place != RAFT_NOBODY);
-    enter_term(self, self->state.term + 1, self->state.disk);
+    enter_term(self, next_term(self), self->state.disk);
     move(self, ORR_RAFT_CANDIDATE);
     self->forced = forced;
     self->candidacies = MIN(self->candidacies, BACKOFF_SHIFT_MAX) + 1;
@@ -190,7 +205,7 @@ begin_ballot(OrrRaft *self)
 static bool
 may_stand(const OrrRaft *self)
 {
-    if (self->place == RAFT_NOBODY || self->storage.failed) {
+    if (self->place == RAFT_NOBODY || self->storage.failed || self->trust == RAFT_TRUST_NONE) {
         return false;
     }
     return orr_raft_is_voter(self) ||
@@ -272,6 +287,9 @@ judge(const OrrRaft *self, const RaftMessage *request)
         (request->log_term == last_term && request->index < state->log.last)) {
         return DENIED_LOG_OLDER; /* the election restriction (5.4.1) */
     }
+    if (self->trust == RAFT_TRUST_NONE) {
+        return DENIED_RESTORED;
+    }
     return self->storage.failed ? DENIED_DISK_FAILED : GRANTED;
 }
 
@@ -284,10 +302,11 @@ orr_raft_on_vote(OrrRaft *self, const RaftMessage *request)
         [DENIED_VOTED] = "denied: given to another",
         [DENIED_LOG_OLDER] = "denied: the candidate's log is older",
         [DENIED_DISK_FAILED] = "denied: the disk fails",
+        [DENIED_RESTORED] = "denied: the files are restored",
     };
     Verdict verdict = judge(self, request);
     RaftMessage reply = {.type = RAFT_PRE_VOTE_REPLY,
-                         .flags = verdict == GRANTED ? 0 : RAFT_DENIED,
+                         .flags = verdict == GRANTED ? orr_raft_trust_flag(self) : RAFT_DENIED,
                          .to = request->from,
                          .round = request->round};
 
@@ -320,6 +339,7 @@ orr_raft_on_vote_reply(OrrRaft *self, const RaftMessage *reply)
         orr_raft_promises_stored(self)) {
         self->peers[place].disk = reply->from.disk;
         self->peers[place].granted = true;
+        self->peers[place].is_restored = (reply->flags & RAFT_RESTORED) != 0;
         count_votes(self);
     }
 }

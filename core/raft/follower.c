@@ -105,7 +105,8 @@ deny_append(OrrRaft *self, const RaftMessage *request)
 
     index = MAX(index, log->base);
     RaftMessage reply = {.type = RAFT_APPEND_REPLY,
-                         .flags = RAFT_DENIED | orr_raft_health(self),
+                         .flags =
+                             RAFT_DENIED | orr_raft_health(self) | orr_raft_trust_flag(self),
                          .to = request->from,
                          .round = request->round,
                          .index = index,
@@ -283,7 +284,7 @@ orr_raft_on_snapshot(OrrRaft *self, const RaftMessage *request)
     } else if (!is_relayed(request)) {
         RaftMessage reply = {.type = RAFT_SNAPSHOT_REPLY,
                              .flags = (size < request->offset ? RAFT_DENIED : 0) |
-                                      orr_raft_health(self),
+                                      orr_raft_health(self) | orr_raft_trust_flag(self),
                              .to = request->from,
                              .round = request->round,
                              .index = request->index,
@@ -305,7 +306,7 @@ acknowledge(OrrRaft *self)
 
     if (following->reply_due || index > following->acknowledged) {
         RaftMessage reply = {.type = RAFT_APPEND_REPLY,
-                             .flags = orr_raft_health(self),
+                             .flags = orr_raft_health(self) | orr_raft_trust_flag(self),
                              .to = self->leader,
                              .round = following->round,
                              .index = index,
@@ -347,7 +348,8 @@ orr_raft_flush_follower(OrrRaft *self)
     if (self->incoming.bytes != NULL && self->incoming.index <= self->state.commit) {
         orr_raft_drop_incoming(self);
     }
-    if (orr_raft_promises_stored(self) && orr_raft_knows_leader(self)) {
+    if (orr_raft_promises_stored(self) && orr_raft_knows_leader(self) &&
+        self->trust != RAFT_TRUST_NONE) {
         acknowledge(self);
     }
     if (self->fetch_due) {

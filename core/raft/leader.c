@@ -203,6 +203,8 @@ orr_raft_on_reply(OrrRaft *self, const RaftMessage *reply)
         peer->round = reply->round;
         peer->health = reply->flags & (RAFT_BLOCKED | RAFT_SLOW);
     }
+    /* Any reply may raise `match`, so a late one must not lift the doubt. */
+    peer->is_restored = (reply->flags & RAFT_RESTORED) != 0 || (peer->is_restored && !is_news);
     if (reply->type == RAFT_APPEND_REPLY && (reply->flags & RAFT_DENIED) == 0) {
         on_append_accepted(self, peer, reply);
     } else if (is_news && reply->type == RAFT_SNAPSHOT_REPLY) {
@@ -370,6 +372,7 @@ orr_raft_on_heartbeat_timeout(OrrRaft *self)
         self->peers[i].heartbeat_due = true;
     }
     self->tick_ns = self->now_ns + self->config.heartbeat_ns;
+    orr_raft_advance_commit(self); /* A restored voter may count again. */
     orr_raft_consider_transfer(self);
 }
 

@@ -20,6 +20,7 @@
 #include "raft/file.h"
 #include "raft/members.h"
 #include "raft/message.h"
+#include "raft/trust.h"
 
 #include <orrery/plant.h>
 #include <orrery/rng.h>
@@ -42,6 +43,7 @@ enum {
 typedef struct RaftPeer {
     uint64_t disk; /* the disk that answers; all other fields are about this one */
     bool granted;
+    bool is_restored; /* Its latest answer had RAFT_RESTORED. */
 
     uint64_t next;   /* nextIndex */
     uint64_t match;  /* matchIndex */
@@ -148,6 +150,7 @@ struct OrrRaft {
     bool booted;
     bool first_start; /* see orr_raft_set_first_start() */
     bool due;         /* a call has left work for the next step */
+    RaftTrust trust;
     OrrTime boot_ns;
     OrrTime now_ns;
     OrrEffects *out; /* during a step; otherwise NULL */
@@ -235,6 +238,20 @@ orr_raft_health(const OrrRaft *self)
     bool slow = orr_raft_write_time(self) > self->config.election_timeout_ns / 4;
 
     return (blocked ? RAFT_BLOCKED : 0) | (slow ? RAFT_SLOW : 0);
+}
+
+/* A vote or an acknowledgement carries this flag. */
+static inline unsigned
+orr_raft_trust_flag(const OrrRaft *self)
+{
+    return self->trust != RAFT_TRUST_FULL ? RAFT_RESTORED : 0;
+}
+
+static inline bool
+orr_raft_is_restored(const OrrRaft *self, size_t place)
+{
+    return place == self->place ? self->trust != RAFT_TRUST_FULL
+                                : self->peers[place].is_restored;
 }
 
 /* True if the member has something to write, and no write is under way. */

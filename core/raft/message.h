@@ -62,7 +62,8 @@ typedef enum RaftMessageType {
 #define RAFT_RELAYED 8u  /* APPEND, SNAPSHOT: the answer to FETCH, which is all committed */
 #define RAFT_BLOCKED 16u /* replies to the leader: see OrrRaftProgress */
 #define RAFT_SLOW 32u
-#define RAFT_FLAGS 63u
+#define RAFT_RESTORED 64u /* replies: see trust.h */
+#define RAFT_FLAGS 127u
 
 /* The other end of a message. */
 typedef struct RaftContact {

@@ -103,7 +103,7 @@ void
 orr_raft_on_timeout_now(OrrRaft *self)
 {
     if (self->role <= ORR_RAFT_PRE_CANDIDATE && orr_raft_is_voter(self) &&
-        !self->storage.failed) {
+        !self->storage.failed && self->trust != RAFT_TRUST_NONE) {
         orr_raft_become_candidate(self, true);
     }
 }

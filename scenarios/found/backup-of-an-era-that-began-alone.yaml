@@ -29,7 +29,7 @@ timeline:
   - 11s: admin n1 n2 CONFIG SET active-replica yes
   - 13s: expect n1 answers DEL b -> 1
   - 13s: expect n1 answers INCRBY {b}n 10 -> 11
-  - 19s: kill n2 restoring the backup restart after 0s
+  - 19s: kill n2 secretly restoring the backup restart after 0s
   - 23s: expect n1 answers GET b -> nil
   - 23s: expect n1 answers GET {b}n -> 11
   - 23s: expect n2 answers GET {b}n -> 11

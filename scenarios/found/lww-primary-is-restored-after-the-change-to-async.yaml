@@ -24,6 +24,6 @@ timeline:
   - 4s: admin n1 n2 CONFIG SET active-replica no
   - 6s: expect n1 answers DEL b -> 1
   - 10s: kill n2 restart after 3s
-  - 10s: kill n1 restoring the backup restart after 0s
+  - 10s: kill n1 secretly restoring the backup restart after 0s
   - 12s: expect n1 answers SET b lost -> CLUSTERDOWN
   - 15.5s: expect n2 answers GET b -> nil

@@ -29,6 +29,6 @@ timeline:
   - 0s:   kill n2 taking a backup restart after 0s
   - 2.4s: admin n1 CLUSTER DELSLOTS 0
   - 3s:   admin n3 CLUSTER ADDSLOTS 0
-  - 5s:   kill n2 restoring the backup restart after 0s
+  - 5s:   kill n2 secretly restoring the backup restart after 0s
 always:
   - at most one node serves writes of a slot

@@ -33,7 +33,7 @@ timeline:
   - 4s: kill n2 taking a backup restart after 0s
   - 4s: restart shard a with replication=async active-replica=no
   - 7s: admin n1 n2 CONFIG SET active-replica yes
-  - 8s: kill n2 restoring the backup restart after 0s
+  - 8s: kill n2 secretly restoring the backup restart after 0s
   - 8s: kill n1
 always:
   - the data model explains every answer and the final data

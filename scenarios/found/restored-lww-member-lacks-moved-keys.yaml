@@ -27,6 +27,6 @@ workload:
 timeline:
   - 1.6s: kill n1 taking a backup restart after 0s
   - 2s:   rebalance slots 6000..6003 to n1 strategy immediate
-  - 3.5s: kill n1 restoring the backup restart after 0s
+  - 3.5s: kill n1 secretly restoring the backup restart after 0s
 always:
   - the data model explains every answer and the final data

@@ -32,7 +32,7 @@ timeline:
   - 1.3s:   migrate slots 6000..6003 from n3 to n1
   - 3.41s:  admin any CONFIG SET active-replica no
   - 4.086s: migrate slots 6000..6003 from n1 to n3 for 14ms
-  - 8s:     kill n1 restoring the backup restart after 0s
+  - 8s:     kill n1 secretly restoring the backup restart after 0s
   - 8s:     cut n1 <-> n2 for 1.7s
 always:
   - the data model explains every answer and the final data

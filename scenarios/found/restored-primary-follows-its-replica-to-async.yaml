@@ -32,6 +32,6 @@ timeline:
   - 4s:     kill n2 taking a backup
   - 5s:     restart n1 n2 with replication=async active-replica=no
   - 9.22s:  failover n2
-  - 11.18s: kill n2 restoring the backup restart after 0s
+  - 11.18s: kill n2 secretly restoring the backup restart after 0s
 always:
   - the data model explains every answer and the final data

@@ -34,6 +34,6 @@ timeline:
   - 4.93s: restart shard a with replication=async active-replica=no
   - 5s:    admin n1 n2 CONFIG SET active-replica yes
   - 6s:    failover n2
-  - 6.4s:  kill n2 restoring the backup restart after 0s
+  - 6.4s:  kill n2 secretly restoring the backup restart after 0s
 always:
   - the data model explains every answer and the final data

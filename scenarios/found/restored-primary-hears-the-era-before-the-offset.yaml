@@ -32,6 +32,6 @@ timeline:
   - 1.02s: admin any CONFIG SET active-replica no
   - 1.04s: kill n1 taking a backup restart after 0s
   - 4.98s: kill n2 restart after 1.52s
-  - 5s:    kill n1 restoring the backup restart after 0s
+  - 5s:    kill n1 secretly restoring the backup restart after 0s
 always:
   - the data model explains every answer and the final data

@@ -30,6 +30,6 @@ timeline:
   - 1.96s:  admin any CONFIG SET active-replica no
   - 1.974s: kill n2 taking a backup restart after 0s
   - 2.5s:   failover n2
-  - 7s:     kill n2 restoring the backup restart after 0s
+  - 7s:     kill n2 secretly restoring the backup restart after 0s
 always:
   - the data model explains every answer and the final data

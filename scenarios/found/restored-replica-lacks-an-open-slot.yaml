@@ -30,7 +30,7 @@ workload:
 timeline:
   - 0s:     kill n3 taking a backup restart after 0s
   - 7.934s: migrate slots 0..3 from n1 to n2
-  - 8.04s:  kill n3 restoring the backup restart after 0s
+  - 8.04s:  kill n3 secretly restoring the backup restart after 0s
   - 8.041s: failover n3
 always:
   - the data model explains every answer and the final data

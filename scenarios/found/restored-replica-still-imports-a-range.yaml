@@ -28,6 +28,6 @@ timeline:
   - 0s:    admin any CONFIG SET active-replica yes
   - 1s:    rebalance slots 6000..6003 to n1 strategy immediate
   - 1.02s: kill n2 taking a backup restart after 0s
-  - 5s:    kill n2 restoring the backup restart after 0s
+  - 5s:    kill n2 secretly restoring the backup restart after 0s
 finally:
   - replicas converge

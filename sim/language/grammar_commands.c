@@ -4,7 +4,7 @@
 #define LINK "<who:target> <direction:arrow> <whom:target>"
 #define FATE                                                                                   \
     "[(<disk=- | losing unsynced | losing data | losing disk | - | losing id"                  \
-    " | taking a backup | restoring the backup>"                                               \
+    " | taking a backup | restoring the backup | secretly restoring the backup>"               \
     " | <disk=- | - | - | - | tearing> [at byte (<byte:count> | <byte=seed>)])]"               \
     " [restart after <restart:dist>]"
 #define C SIM_CONTEXT_COMMAND
@@ -74,8 +74,9 @@ const SimRow sim_grammar_commands[] = {
      "epochs and votes; `disk`: everything, so it returns empty under its old id, as with "
      "`node-id`; `id`: the same, but it returns as a new node at its old address. `tearing`: "
      "as `unsynced`, but part of the last write is there. `taking a backup` loses nothing, and "
-     "copies the directory without the Raft log. `restoring the backup` replaces the directory "
-     "by the last such copy, or else empties it",
+     "copies the directory. `restoring the backup` replaces the directory "
+     "by the last such copy, or else empties it. With `secretly` the node does not notice "
+     "that, and loses its Raft log",
      "kill leader losing unsynced restart after 4s", 0, NULL},
     {SIM_COMMAND_POWER_OFF, C, "power off <who:target> " FATE,
      "Switches the host off: it does not answer, and data not synced yet is lost. `losing` and "

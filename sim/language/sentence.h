@@ -129,6 +129,7 @@ typedef enum SimDiskFate {
     SIM_DISK_LOSE_ID, /* The node gets an empty disk, and a new id. */
     SIM_DISK_BACK_UP, /* The disk stays, and an operator copies it. */
     SIM_DISK_RESTORE, /* The last such copy replaces the disk. */
+    SIM_DISK_ROLL_BACK, /* The same happens without the Raft log, and the node is not told. */
 } SimDiskFate;
 
 typedef enum SimDirection {

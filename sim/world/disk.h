@@ -146,10 +146,9 @@ typedef enum SimWipe {
 
 void sim_disk_wipe(SimHostDisk *disk, SimWipe what);
 
-/* Both end the process. A backup lacks the Raft log, as docs/storage.md asks for a single node.
- */
+/* Both end the process. */
 void sim_disk_back_up(SimHostDisk *disk, OrrTime now_ns);
-void sim_disk_restore(SimHostDisk *disk, OrrTime now_ns);
+void sim_disk_restore(SimHostDisk *disk, OrrTime now_ns, bool with_raft_log);
 /* True if the disk was restored since the last call. */
 bool sim_disk_take_restore(SimHostDisk *disk);
 

@@ -326,20 +326,23 @@ sim_disk_back_up(SimHostDisk *disk, OrrTime now_ns)
     g_clear_pointer(&disk->backup, g_ptr_array_unref);
     disk->backup = g_ptr_array_copy(disk->files, copy_file, NULL);
     for (unsigned i = disk->files->len; i-- > 0;) {
-        if (sim_disk_file_at(disk, i)->removed ||
-            sim_disk_file_at(disk, i)->kind == ORR_FILE_RAFT) {
+        if (sim_disk_file_at(disk, i)->removed) {
             g_ptr_array_remove_index(disk->backup, i);
         }
     }
 }
 
 void
-sim_disk_restore(SimHostDisk *disk, OrrTime now_ns)
+sim_disk_restore(SimHostDisk *disk, OrrTime now_ns, bool with_raft_log)
 {
     sim_disk_kill(disk, now_ns);
     sim_disk_wipe(disk, SIM_WIPE_ALL);
-    if (disk->backup != NULL) {
-        g_ptr_array_extend(disk->files, disk->backup, copy_file, NULL);
+    for (unsigned i = 0; disk->backup != NULL && i < disk->backup->len; i++) {
+        const File *file = g_ptr_array_index(disk->backup, i);
+
+        if (with_raft_log || file->kind != ORR_FILE_RAFT) {
+            g_ptr_array_add(disk->files, copy_file(file, NULL));
+        }
     }
     disk->is_restored = true;
 }

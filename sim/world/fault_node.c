@@ -94,7 +94,9 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
         sim_disk_back_up(host->disk, world->now_ns);
         break;
     case SIM_DISK_RESTORE:
-        sim_disk_restore(host->disk, world->now_ns);
+    case SIM_DISK_ROLL_BACK:
+        host->is_restored = command->part[SIM_PART_DISK].choice == SIM_DISK_RESTORE;
+        sim_disk_restore(host->disk, world->now_ns, host->is_restored);
         world->listener->on_wiped(host);
         break;
     case SIM_DISK_TEAR:

@@ -110,6 +110,7 @@ typedef struct SimHost {
     OrrNodeView view;       /* as of the last change */
     OrrTime asleep_ns;      /* since when its host is suspended; 0: it is not */
     OrrTime lease_told_ns;  /* to the invariants; the view is refreshed for others, too */
+    bool is_restored;       /* Its directory has the file `restored`. */
     bool dirty;             /* the view is to be read again */
     OrrTime struck_ns;      /* the last fault that hit it began then; -1: none did */
     OrrTime stopped_ns;     /* when its process died last */

@@ -168,6 +168,8 @@ step(SimHost *host, const OrrEvent *event)
     orr_effects_clear(world->effects);
     status = host->node != NULL ? orr_node_step(host->node, now, event, world->effects)
                                 : sim_app_step(host, now, event, world->effects);
+    host->is_restored =
+        host->is_restored && host->node != NULL && orr_node_is_restored(host->node);
     world->steps++;
     world->listener->on_step(host);
     if (event->type == ORR_EVENT_BOOT && status != ORR_OK) {
@@ -386,6 +388,9 @@ sim_host_boot(SimHost *host)
 
         host->node = orr_node_new(&config);
         orr_node_set_codecs(host->node, &sim_codecs);
+        if (host->is_restored) {
+            orr_node_set_restored(host->node);
+        }
         sim_gauge_on_boot(host);
     }
     files = sim_disk_boot(host->disk, &file_count);

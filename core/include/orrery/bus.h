@@ -380,7 +380,8 @@ typedef struct OrrPulse {
     int64_t clock_stepped_ms;
     /* Optional field of a PING: the receiver stores `current_epoch` before it answers. */
     uint8_t reserves_epoch;
-    uint16_t max_seats; /* Optional field: at most so many shards vote; 0 stands for 64. */
+    uint16_t max_seats;    /* Optional field: at most so many shards vote; 0 stands for 64. */
+    uint8_t restore_stage; /* Optional field: that of OrrContext. */
 } OrrPulse;
 
 typedef enum OrrRefusal {

@@ -94,9 +94,10 @@ typedef struct OrrContext {
     bool awaits_fuller_replica; /* It is empty, and another replica may have the data. */
     bool moves_keys;            /* Its shard may hold keys of a move that has not ended. */
     bool may_be_wiped;          /* It has met a running cluster with a new disk. */
-    bool is_recovering; /* It may be wiped, and has heard too few voters to use its vote. */
+    bool is_recovering; /* It is wiped or restored, and has heard too few voters to vote. */
     /* Leases that still stand may come from this many voters, removed ones included. */
     uint32_t voters_peak;
+    uint8_t restore_stage; /* It is 0 unless the node's files may be an old copy. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -156,6 +156,13 @@ typedef struct OrrProbe {
     OrrTime leaves_for;
     bool has_sent_summary; /* This node is forgotten, and has compared its data with the member.
                             */
+    /* A restored node notes here what the member has told it. */
+    struct {
+        bool has_answered;
+        bool has_same_map;
+        bool confirms_map; /* It has the same map, and does not doubt it. */
+        bool trusts_data;  /* It does not doubt its own data. */
+    } restore;
 } OrrProbe;
 
 typedef struct OrrMember {

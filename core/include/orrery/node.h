@@ -30,6 +30,11 @@ typedef struct OrrSlotMap OrrSlotMap;
  * the node. */
 ORR_API OrrNode *orr_node_new(const OrrNodeConfig *config);
 ORR_API void orr_node_free(OrrNode *node);
+/* Call it before BOOT if the files may be an old copy, such as a backup. The node then asks the
+ * other nodes before it votes or serves. It does not store this, so repeat the call at each
+ * start until orr_node_is_restored() has returned false. */
+ORR_API void orr_node_set_restored(OrrNode *node);
+ORR_API bool orr_node_is_restored(const OrrNode *node);
 
 /* Optional: loads the memory that the next step will read into the processor's cache. It
  * changes nothing in the node. `frame` is the frame that the step will probably get; if it is

@@ -197,8 +197,8 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     }
     orr_node_set_forgotten(node, false, out);
     warn_of_duplicate(node, record, out);
-    node->role.lost_epochs |=
-        node->boot.count == 1 && record->incarnation > orr_node_self(node)->incarnation;
+    node->role.lost_epochs |= (node->boot.count == 1 || orr_restored_is_waiting(node)) &&
+                              record->incarnation > orr_node_self(node)->incarnation;
     if (!failed || orr_detector_accused(node->detector, node->now.mono_ns, out)) {
         refute(node, record->incarnation, out);
     }

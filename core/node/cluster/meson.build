@@ -8,6 +8,7 @@ core_sources += files(
   'new_disk.c',
   'other_settings.c',
   'relief.c',
+  'restored.c',
   'role.c',
   'saved.c',
   'slots.c',

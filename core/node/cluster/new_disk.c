@@ -48,12 +48,19 @@ has_heard_enough(const OrrNode *node)
     return unheard == 0 || 2 * unheard < others;
 }
 
+/* A restored node has a stricter rule. */
+static bool
+is_recovering(const OrrNode *node)
+{
+    return node->context.is_recovering && node->context.restore_stage != ORR_RESTORE_ASKS_MAP;
+}
+
 void
 orr_new_disk_settle(OrrNode *node)
 {
-    if (node->context.is_recovering && (!runs_epoch_vote(node) || orr_node_is_alone(node) ||
-                                        (orr_detector_synced(node->detector) &&
-                                         !node->slots.changed && has_heard_enough(node)))) {
+    if (is_recovering(node) && (!runs_epoch_vote(node) || orr_node_is_alone(node) ||
+                                (orr_detector_synced(node->detector) && !node->slots.changed &&
+                                 has_heard_enough(node)))) {
         node->context.is_recovering = false;
         node->change++;
     }
@@ -64,7 +71,7 @@ orr_new_disk_awaited(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    if (!node->context.is_recovering || !orr_members_is_voter(members, members->self)) {
+    if (!is_recovering(node) || !orr_members_is_voter(members, members->self)) {
         return NULL;
     }
     for (size_t i = 0; i < members->count; i++) {

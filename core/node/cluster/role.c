@@ -343,7 +343,8 @@ fence_at(OrrNode *node, OrrTime now_ns)
     if (node->role.collision_until > now_ns) {
         return ORR_FENCE_COLLISION;
     }
-    if (!has_compared(node, now_ns) || orr_node_unaware_heir(node) != NULL ||
+    if (orr_restored_is_waiting(node) || !has_compared(node, now_ns) ||
+        orr_node_unaware_heir(node) != NULL ||
         (node->era.change != NULL && node->era.change->is_due(node))) {
         return ORR_FENCE_BOOTING;
     }
@@ -463,6 +464,10 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
     *awaited = NULL;
     if (node->role.forgotten) {
         return orr_fence_name(ORR_FENCE_FORGOTTEN);
+    }
+    if (orr_restored_awaited(node) != NULL) {
+        *awaited = orr_restored_awaited(node);
+        return "its directory is a copy, and a member has not answered";
     }
     if (of_kind != NULL) {
         return of_kind;

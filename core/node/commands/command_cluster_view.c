@@ -480,6 +480,7 @@ orr_reply_cluster_info(OrrNode *node, OrrReply *reply)
     fenced = orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0 &&
              !orr_node_may_write(node);
     fenced |= orr_new_disk_awaited(node) != NULL; /* The cluster still lacks this vote. */
+    fenced |= orr_restored_is_waiting(node);
     g_string_append_printf(text, "cluster_enabled:1\r\ncluster_state:%s\r\n",
                            (node->slots.cluster_ok && !fenced) ||
                                    (node->era.writes == ORR_WRITES_ALWAYS && unassigned == 0)

@@ -153,8 +153,9 @@ typedef struct OrrEraChange {
 typedef struct OrrEraState {
     const OrrEraKind *kind;
     OrrWrites writes;
-    bool is_outdated;   /* A silent mate may have a later era than this member of lww. */
-    bool announces_lww; /* This primary is about to begin lww, and its probes say so. */
+    bool is_catching_up; /* A restored member of lww has yet to fetch or store its data. */
+    bool is_outdated;    /* A silent mate may have a later era than this member of lww. */
+    bool announces_lww;  /* This primary is about to begin lww, and its probes say so. */
     /* NULL until this node, its files or another member of its shard name a second kind. */
     const OrrEraChange *change;
 } OrrEraState;

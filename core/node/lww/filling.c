@@ -55,9 +55,12 @@ orr_era_update_filling(OrrNode *node, OrrEffects *out)
 
     node->era.is_outdated = machine != NULL && may_have_missed_era(node);
     self->may_be_restored =
-        machine != NULL && (self->may_be_restored || orr_lww_has_lost_log(node));
+        machine != NULL &&
+        (self->may_be_restored || orr_lww_has_lost_log(node) || orr_restored_is_waiting(node));
+    node->era.is_catching_up =
+        self->may_be_restored || (node->era.is_catching_up && self->sync_op != 0);
     if (!(self->filling || self->may_be_restored) || self->was_forgotten || self->doubts_era ||
-        orr_lww_awaits_log(node) || may_have_old_slots(node)) {
+        orr_lww_awaits_log(node) || may_have_old_slots(node) || orr_restored_is_waiting(node)) {
         return;
     }
     for (size_t i = 0; orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
@@ -113,7 +116,8 @@ orr_era_decide_writes(const OrrNode *node, uint8_t flags)
         orr_lww_awaits_log(node)) {
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }
-    if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) || node->era.is_outdated) {
+    if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) || node->era.is_outdated ||
+        orr_restored_is_waiting(node)) {
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&

@@ -97,7 +97,8 @@ typedef struct OrrLwwInside {
     bool
         begins_alone; /* It leads without its files, and serves only after its change to lww. */
     bool filling;
-    bool may_be_restored; /* It has lost its Raft log, and may lack the keys of a move. */
+    bool may_be_restored; /* It is restored or has lost its Raft log, so it may lack moved keys.
+                           */
     /* For the change to async: the primary's operations when it first had all writes of its
      * quiet mates. Empty: they are not quiet yet. */
     GByteArray *last_merged;

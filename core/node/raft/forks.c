@@ -1,6 +1,7 @@
 /* forks.c - signs that a peer has another history: another log, or a fork of this one. A log
  * forks when an operator restores or copies directories, which Raft itself cannot notice. */
 #include "node/raft/kind.h"
+#include "raft/trust.h"
 
 void
 orr_forks_note_other_log(OrrNode *node, const OrrMember *peer, const char *note)
@@ -63,7 +64,7 @@ orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t applied)
 }
 
 /* No entry is committed without a sole voter. If a peer has more, this node's directory is an
- * old copy, or a copy of it has run. */
+ * old copy, or a copy of it has run. A node that knows this in time fetches the entries. */
 bool
 orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied)
 {
@@ -71,7 +72,8 @@ orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied)
     OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
     size_t voters = 0;
 
-    if (applied <= status.last_index || !status.voter || members->joint) {
+    if (applied <= status.last_index || !status.voter || members->joint ||
+        orr_raft_trust(node->consensus->log.raft) == RAFT_TRUST_NONE) {
         return false;
     }
     for (size_t i = 0; i < members->count; i++) {

@@ -332,6 +332,9 @@ void orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t appli
 /* True if a peer with so many applied entries proves that this node's log has forked. */
 bool orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied);
 
+/* restored.c */
+void orr_consensus_update_trust(OrrNode *node);
+
 /* founding.c */
 void orr_founding_work(OrrNode *node, OrrEffects *out);
 void orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, OrrEffects *out);

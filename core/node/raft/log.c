@@ -110,6 +110,9 @@ orr_raft_log_save_commit(OrrNode *node, OrrEffects *out)
     OrrRaftStatus status = orr_raft_status(self->log.raft);
     uint64_t index = MIN(status.commit_index, status.stored_index);
 
+    if (orr_raft_log_is_lost(node) && node->era.is_catching_up) {
+        return; /* The next start must notice the loss, too. */
+    }
     if (self->joined && index > (status.disk == self->commit.disk ? self->commit.index : 0)) {
         self->commit = (OrrSavedCommit){status.disk, index, self->map->members->len > 1};
         orr_persist_raft_commit(node->persist, &self->commit);
@@ -181,6 +184,9 @@ orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new
                         .generations = log->generations,
                         .hurry_at = ORR_NEVER,
                         .led_at = node->now.mono_ns};
+    if (node->context.restore_stage == ORR_RESTORE_ASKS_MAP) {
+        orr_raft_set_trust(log->raft, RAFT_TRUST_NONE);
+    }
     event.boot.files = (const void *)listed->data;
     event.boot.file_count = listed->len;
     if (step(node, &event) != ORR_OK) {
@@ -388,6 +394,7 @@ settle(OrrNode *node, OrrEffects *out)
         orr_follow_map(node, out);
         orr_leader_announce(node, NULL, out);
     }
+    orr_consensus_update_trust(node);
 }
 
 void

@@ -13,6 +13,7 @@ core_sources += files(
   'propose.c',
   'relay.c',
   'requests.c',
+  'restored.c',
   'switch.c',
   'voters.c',
 )

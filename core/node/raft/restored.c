@@ -1,0 +1,41 @@
+/* restored.c - a node with an old copy of its Raft files returns to the log.
+ *
+ * The other voters usually commit its JOIN without it, and then its log is whole again. If they
+ * are too few, the node takes part as raft/trust.h says. It first fetches what any member has
+ * applied, because the voters may have changed, or may all be restored. */
+#include "node/raft/kind.h"
+#include "raft/trust.h"
+
+static bool
+has_entries_of_all(const OrrNode *node)
+{
+    const OrrClusterMap *map = node->consensus->map;
+
+    for (guint i = 0; i < map->members->len; i++) {
+        const OrrMember *member = orr_members_find(
+            node->context.members, &g_array_index(map->members, OrrClusterMember, i).id);
+
+        if (member != orr_node_self(node) &&
+            (member == NULL || !member->probe.restore.has_answered)) {
+            return false;
+        }
+    }
+    return map->index >= node->consensus->greatest_index &&
+           (map->members->len > 0 || orr_restored_awaited(node) == NULL);
+}
+
+void
+orr_consensus_update_trust(OrrNode *node)
+{
+    OrrRaft *raft = node->consensus->log.raft;
+
+    if (node->context.restore_stage == ORR_RESTORE_ASKS_MAP && node->consensus->joined &&
+        orr_raft_status(raft).stored_index >= node->consensus->map->index) {
+        orr_restored_confirm_map(node);
+    }
+    if (node->context.restore_stage != ORR_RESTORE_ASKS_MAP) {
+        orr_raft_set_trust(raft, RAFT_TRUST_FULL);
+    } else if (orr_raft_trust(raft) == RAFT_TRUST_NONE && has_entries_of_all(node)) {
+        orr_raft_set_trust(raft, RAFT_TRUST_IF_UNANIMOUS);
+    }
+}
