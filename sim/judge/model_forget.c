@@ -187,6 +187,10 @@ sim_model_note_members(const ModelHost *host, const OrrTrace *trace)
         note_return(host, sim_roster_index(names, SIM_ROSTER_NODE, &trace->other), false);
     } else if (trace->kind == ORR_TRACE_MEMBER_FORGOTTEN) {
         note_forget(host, &trace->other);
+    } else if (trace->kind == ORR_TRACE_REFUTED && host->forgotten_only_by == host->host &&
+               !host->runs_lww) {
+        /* The node has heard of its FORGET only after the others had admitted it again. */
+        note_return(host, host->host->index, true);
     }
 }
 
