@@ -508,6 +508,36 @@ leaves_drawn_keys(const SimOverrides *overrides)
     return true;
 }
 
+/* With --app, the file sets the size of a run. */
+static bool
+read_size(const SimOptions *options, bool has_app, Hunt *self)
+{
+    static const char *const names[] = {
+        [SIM_HUNT_DENSE] = "dense",           [SIM_HUNT_SMALL] = "small",
+        [SIM_HUNT_UNATTENDED] = "unattended", [SIM_HUNT_ROUTINE] = "routine",
+        [SIM_HUNT_MISTAKES] = "mistakes",     [SIM_HUNT_STALE_DISK] = "stale-disk",
+        [SIM_HUNT_REASSIGN] = "reassign",     [SIM_HUNT_LONG_ABSENCE] = "long-absence",
+        [SIM_HUNT_MUTATE] = "mutate",
+    };
+    const char *chosen = has_app ? "app" : NULL;
+
+    self->size = SIM_HUNT_FULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+        if (names[i] == NULL || !sim_options_has(options, names[i])) {
+            continue;
+        }
+        if (chosen != NULL) {
+            sim_options_usage("hunt",
+                              "--%s and --%s both choose the kind of run; leave one out",
+                              chosen, names[i]);
+            return false;
+        }
+        chosen = names[i];
+        self->size = (SimHuntSize)i;
+    }
+    return true;
+}
+
 static bool
 read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t *runs)
 {
@@ -521,29 +551,7 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
         !sim_options_number(options, "seed", 0, NUMBER_MAX, &self->next_seed) ||
         !sim_options_number(options, "runs", 1, NUMBER_MAX, runs) ||
         !sim_options_number(options, "shrink-runs", 0, 1000000, &shrink_runs) ||
-        !read_time(options, self, plan)) {
-        return false;
-    }
-    self->size = sim_options_has(options, "dense")          ? SIM_HUNT_DENSE
-                 : sim_options_has(options, "small")        ? SIM_HUNT_SMALL
-                 : sim_options_has(options, "unattended")   ? SIM_HUNT_UNATTENDED
-                 : sim_options_has(options, "routine")      ? SIM_HUNT_ROUTINE
-                 : sim_options_has(options, "mistakes")     ? SIM_HUNT_MISTAKES
-                 : sim_options_has(options, "stale-disk")   ? SIM_HUNT_STALE_DISK
-                 : sim_options_has(options, "reassign")     ? SIM_HUNT_REASSIGN
-                 : sim_options_has(options, "long-absence") ? SIM_HUNT_LONG_ABSENCE
-                                                            : SIM_HUNT_FULL;
-    if (sim_options_has(options, "mutate")) {
-        if (self->size != SIM_HUNT_FULL || overrides.app != NULL) {
-            sim_options_usage("hunt", "--mutate takes neither --app nor another kind of run");
-            return false;
-        }
-        self->size = SIM_HUNT_MUTATE;
-    }
-    if (overrides.app != NULL && self->size != SIM_HUNT_FULL) {
-        sim_options_usage("hunt", "with --app, the file sets the size of a run; leave --small, "
-                                  "--dense, --unattended, --routine, --mistakes, "
-                                  "--long-absence, --reassign and --stale-disk out");
+        !read_time(options, self, plan) || !read_size(options, overrides.app != NULL, self)) {
         return false;
     }
     self->sets = (SimOverrides){

@@ -2,6 +2,7 @@
 #include "draw.h"
 
 #define CLOSINGS 3u /* The cluster may not be ready for an operator's first attempt. */
+#define NEEDS_UPGRADE (HUNT_OLD_NODES | HUNT_REMOVED | HUNT_KEY_MOVES | BOTH_KINDS)
 #define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES | HUNT_FEW_NODES)
 
 /* The operators finish their work after the faults. Some runs then restart every node, so that
@@ -37,6 +38,10 @@ sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
     if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS) {
         g_ptr_array_add(closings,
                         sim_templates_expand(&draw->templates, "meet {spares} via {roamer}"));
+    }
+    /* A node of 0.1.0 may have entered a shard of lww, which then waits for its upgrade. */
+    if ((draw->traits & (NEEDS_UPGRADE | HUNT_ENDS_LWW)) == NEEDS_UPGRADE) {
+        g_ptr_array_add(closings, g_strdup("restart any with bus-extensions=yes"));
     }
     for (guint i = 0; i < closings->len; i++) {
         const char *command = closings->pdata[i];

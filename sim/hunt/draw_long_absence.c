@@ -5,7 +5,8 @@
  *                                                                             ^ ^ it takes over
  *
  * Changes often undo each other. So the cluster may look as the node has left it, although its
- * data are much newer. In some runs the node takes part, and is then restored from a backup.
+ * data are much newer. In some runs the node takes part, and is then restored from a backup,
+ * often together with members of other shards.
  */
 #include "timeline.h"
 
@@ -29,13 +30,23 @@ static const SimHuntRow departures[] = {
 };
 
 static const SimHuntRow backups[] = {
-    {1, "kill {leaver} taking a backup  restart after 0s", 0, 0, 0, NULL},
+    {1, "kill {restored} taking a backup  restart after 0s", 0, 0, 0, NULL},
     {0},
 };
 
 static const SimHuntRow restores[] = {
-    {1, "kill {leaver} restoring the backup  restart after {0s|{election}}", 0, HUNT_NEW_IDS,
-     HUNT_WIPED | HUNT_LOST_DISK, NULL},
+    {1, "kill {restored} {secretly}restoring the backup  restart after {0s|{election}}", 0,
+     HUNT_NEW_IDS, HUNT_WIPED | HUNT_LOST_DISK, NULL},
+    {0},
+};
+
+#define NOT_RESTORED "{any|" MATES "|{any-member}} except {restored}"
+
+/* The restored nodes do not reach those that know better. */
+static const SimHuntRow silences[] = {
+    {3, "cut {restored} <-> " NOT_RESTORED FOR, 0, 0, 0, NULL},
+    {1, "kill " NOT_RESTORED "  restart after {lasts}", 0, 0, 0, NULL},
+    {1, "pause " NOT_RESTORED FOR, 0, 0, 0, NULL},
     {0},
 };
 
@@ -129,6 +140,29 @@ draw_changes(Timeline *self, unsigned at_ms)
     return at_ms;
 }
 
+/* Each shard keeps a member that is not restored. */
+static void
+name_restored(SimDraw *draw, bool is_secret)
+{
+    const SimScenario *cluster = draw->cluster;
+    g_autoptr(GString) names = g_string_new("{leaver}");
+    g_autofree bool *is_named = g_new0(bool, cluster->shard_count);
+
+    is_named[draw->leaver_shard] = true;
+    for (size_t i = 0; !is_secret && i < cluster->node_count; i++) {
+        uint32_t shard = cluster->nodes[i].shard;
+
+        if (shard != SIM_NONE && cluster->nodes[i].role == ORR_ROLE_REPLICA &&
+            !is_named[shard] && sim_templates_chance(&draw->templates, 70)) {
+            is_named[shard] = true;
+            g_string_append_printf(names, " %s",
+                                   cluster->nodes[cluster->shards[shard].primary].name);
+        }
+    }
+    sim_templates_set(&draw->templates, "restored", names->str);
+    sim_templates_set(&draw->templates, "secretly", is_secret ? "secretly " : "");
+}
+
 void
 sim_draw_long_absence(Timeline *self)
 {
@@ -136,9 +170,11 @@ sim_draw_long_absence(Timeline *self)
     SimTemplates *templates = &draw->templates;
     unsigned away_ms = 4 * FIRST_MS;
     unsigned ban_ms = away_ms + sim_draw_between_ms(draw, 10, 250);
-    bool is_restored = sim_templates_chance(templates, 25);
+    bool is_restored = sim_templates_chance(templates, 45);
+    bool is_secret = sim_templates_chance(templates, 45);
     unsigned back_ms;
 
+    name_restored(draw, is_secret);
     sim_templates_set(templates, "present", is_restored ? "" : " except {leaver}");
     sim_draw_narrow_operations(self);
     if (sim_templates_chance(templates, 30)) {
@@ -156,6 +192,9 @@ sim_draw_long_absence(Timeline *self)
                   back_ms - away_ms);
     if (is_restored) {
         sim_draw_from(self, restores, "{leaver}", back_ms, 0);
+    }
+    if (is_restored && !is_secret) {
+        sim_draw_from(self, silences, "{leaver}", back_ms, sim_draw_between_ms(draw, 0, 400));
     }
     g_array_set_size(self->moments, 0);
     g_array_append_val(self->moments, back_ms);

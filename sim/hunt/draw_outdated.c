@@ -3,18 +3,6 @@
 
 #include <orrery/slots.h>
 
-void
-sim_draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
-              unsigned lasts_ms)
-{
-    g_autoptr(GPtrArray) rows = g_ptr_array_new();
-
-    for (const SimHuntRow *row = table; row->weight != 0; row++) {
-        g_ptr_array_add(rows, (gpointer)(uintptr_t)row);
-    }
-    sim_draw_among(self, rows, victims, at_ms, lasts_ms, NULL);
-}
-
 /* In these runs a node forgets a change that the others have already heard of:
  *
  *     |--- its disk is slow or full ---|

@@ -27,6 +27,18 @@ sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned
     sim_draw_among(self, self->rows[part], victims, at_ms, lasts_ms, trigger);
 }
 
+static inline void
+sim_draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
+              unsigned lasts_ms)
+{
+    g_autoptr(GPtrArray) rows = g_ptr_array_new();
+
+    for (const SimHuntRow *row = table; row->weight != 0; row++) {
+        g_ptr_array_add(rows, (gpointer)(uintptr_t)row);
+    }
+    sim_draw_among(self, rows, victims, at_ms, lasts_ms, NULL);
+}
+
 /* Each order of magnitude up to `most_ms` is equally likely. */
 unsigned sim_draw_span_ms(SimDraw *draw, unsigned most_ms);
 /* The bounds are in percent of the node timeout. */
@@ -47,8 +59,6 @@ void sim_draw_long_absence(Timeline *self);
 void sim_draw_mutation(Timeline *self);
 
 /* draw_outdated.c */
-void sim_draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
-                   unsigned lasts_ms);
 void sim_draw_reassignments(Timeline *self);
 void sim_draw_stale_disk(Timeline *self);
 

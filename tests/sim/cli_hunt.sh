@@ -83,6 +83,7 @@ grep -q 'cut n1 <-> n2 for 100ms' mutated/*-drawn.yaml || complain "--mutate dro
 grep -q 'a mutation of near.yaml' out || complain "--mutate does not name the file: $(cat out)"
 exits 0 --mutate near.yaml mine.yaml --runs 30
 exits 64 --mutate
+exits 64 --long-absence --dense
 exits 64 --mutate --small near.yaml
 
 # The result does not depend on the number of processes, and shards share the seeds.
