@@ -158,6 +158,7 @@ typedef struct OrrProbe {
                             */
     /* A restored node notes here what the member has told it. */
     struct {
+        uint64_t applied; /* It has applied the Raft log up to this index. */
         bool has_answered;
         bool has_same_map;
         bool confirms_map; /* It has the same map, and does not doubt it. */

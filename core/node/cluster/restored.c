@@ -63,6 +63,7 @@ orr_restored_on_pulse(OrrNode *node, OrrMember *peer, const OrrMessage *message)
         return;
     }
     probe->restore.has_answered = true;
+    probe->restore.applied = pulse->log.applied;
     probe->restore.trusts_data = pulse->restore_stage < ORR_RESTORE_ASKS_SHARD;
     /* A peer with a Raft log confirms the map only through that log. */
     if (probe->same_map_at == node->now.mono_ns && pulse->log.id == 0) {

@@ -310,6 +310,10 @@ obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
     if (member == NULL || !orr_member_answers(member)) {
         return "a member does not answer";
     }
+    if (node->lww.machine != NULL && member->pulse_at != 0 &&
+        !orr_member_can(member, ORR_CAN_LWW)) {
+        return "a member cannot run lww: upgrade or remove it";
+    }
     if (mate->incarnation < member->incarnation ||
         ((mate->flags & ORR_ERA_WANTS_LWW) != 0) != orr_node_wants_lww(node)) {
         return "a member has another setting";

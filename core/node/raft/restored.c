@@ -16,12 +16,13 @@ has_entries_of_all(const OrrNode *node)
             node->context.members, &g_array_index(map->members, OrrClusterMember, i).id);
 
         if (member != orr_node_self(node) &&
-            (member == NULL || !member->probe.restore.has_answered)) {
+            (member == NULL || !member->probe.restore.has_answered ||
+             member->probe.restore.applied > map->index)) {
             return false;
         }
     }
-    return map->index >= node->consensus->greatest_index &&
-           (map->members->len > 0 || orr_restored_awaited(node) == NULL);
+    return map->members->len > 0 || (orr_restored_awaited(node) == NULL &&
+                                     node->now.mono_ns >= node->consensus->entries_seen_until);
 }
 
 void

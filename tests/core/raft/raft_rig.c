@@ -63,6 +63,7 @@ rig_start(Rig *rig, size_t member)
     boot.boot.files = files;
     self->config.seed = orr_rng_next(&rig->rng);
     self->raft = orr_raft_new(&self->config);
+    orr_raft_set_trust(self->raft, self->trust);
     self->applied = self->hash = self->commands = self->checked = self->led_term = 0;
     self->reads_begun = self->reads_done = 0;
     OrrStatus status = rig_step(rig, member, &boot);

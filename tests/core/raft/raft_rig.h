@@ -41,6 +41,7 @@ typedef struct RigDisk {
 typedef struct RigMember {
     OrrRaft *raft; /* NULL while the member is down */
     OrrRaftConfig config;
+    RaftTrust trust; /* The member starts with it. */
     RigDisk disk;
     OrrTime clock_offset_ns;
     int64_t clock_percent; /* of the true rate */

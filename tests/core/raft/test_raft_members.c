@@ -350,6 +350,79 @@ test_a_wiped_voter_is_not_its_former_self(void)
     }
 }
 
+/* The member returns with the first `size` bytes of its file. */
+static void
+restore(Rig *rig, size_t member, guint size, RaftTrust trust)
+{
+    RigFile *file = rig_disk_newest(&rig->members[member].disk);
+
+    rig_kill(rig, member);
+    g_byte_array_set_size(file->bytes, size);
+    file->synced = size;
+    rig->members[member].trust = trust;
+    T_EQ(rig_start(rig, member), ORR_OK);
+}
+
+static guint
+file_size(const Rig *rig, size_t member)
+{
+    return rig_disk_newest(&rig->members[member].disk)->bytes->len;
+}
+
+/* S1 and S2 commit an entry without S3, and one of them forgets it. */
+static void
+test_a_restored_voter_forms_no_majority(void)
+{
+    for (size_t restored = S1; restored <= S2; restored++) {
+        Rig *rig = story_of(3, 3);
+        size_t other = S1 + S2 - restored;
+        guint size = file_size(rig, restored);
+
+        rig_isolate(rig, S3, true);
+        story_propose(rig, S1, 1, 8);
+        rig_kill(rig, other);
+        restore(rig, restored, size, RAFT_TRUST_IF_UNANIMOUS);
+        rig_isolate(rig, S3, false);
+        rig_run(rig, 20 * TIMEOUT_NS);
+        T_EQ(rig_leader(rig), RAFT_NOBODY);
+
+        T_EQ(rig_start(rig, other), ORR_OK);
+        rig_run(rig, 5 * TIMEOUT_NS);
+        T_EQ(rig_leader(rig), other);
+        T_EQ(rig->members[restored].commands, 1);
+
+        rig_isolate(rig, S3, true);
+        story_propose(rig, other, 1, 8);
+        T_EQ(rig->members[other].commands, 1);
+        orr_raft_set_trust(rig->members[restored].raft, RAFT_TRUST_FULL);
+        rig_run(rig, 3 * HEARTBEAT_NS);
+        T_EQ(rig->members[other].commands, 2);
+        story_end(rig);
+    }
+}
+
+/* Only S3 remembers the entry. The new term is far above those that the others may have used.
+ */
+static void
+test_restored_voters_count_if_all_agree(void)
+{
+    Rig *rig = story_of(3, 3);
+    guint sizes[] = {file_size(rig, S1), file_size(rig, S2)};
+
+    story_propose(rig, S1, 1, 8);
+    restore(rig, S1, sizes[S1], RAFT_TRUST_IF_UNANIMOUS);
+    restore(rig, S2, sizes[S2], RAFT_TRUST_NONE);
+    rig_run(rig, 20 * TIMEOUT_NS);
+    T_EQ(rig_leader(rig), RAFT_NOBODY);
+
+    orr_raft_set_trust(rig->members[S2].raft, RAFT_TRUST_IF_UNANIMOUS);
+    rig_run(rig, 5 * TIMEOUT_NS);
+    T_EQ(rig_leader(rig), S3);
+    T_TRUE(rig_status(rig, S3).term > 100000);
+    T_EQ(rig->members[S1].commands, 1);
+    story_end(rig);
+}
+
 /* A list of members that cannot work is refused. */
 static void
 test_bad_lists_are_refused(void)
@@ -480,6 +553,8 @@ static const Test TESTS[] = {
     TEST(test_a_removed_leader_finishes_its_removal),
     TEST(test_a_voter_votes_before_it_knows),
     TEST(test_a_wiped_voter_is_not_its_former_self),
+    TEST(test_a_restored_voter_forms_no_majority),
+    TEST(test_restored_voters_count_if_all_agree),
     TEST(test_bad_lists_are_refused),
     TEST(test_founding_needs_fresh_answers),
     TEST(test_a_new_leader_commits_before_it_changes),

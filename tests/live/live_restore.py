@@ -1,0 +1,81 @@
+#!/usr/bin/env python3
+"""A real node notices that its directory is a copy, and waits for the node with the newer data.
+
+    live_restore.py ORRERYD         about 15 s
+"""
+import os
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+from rigs.checks import check, finish
+from rigs.live_cluster import ask, is_primary
+from rigs.live_nodes import end_children, wait_for
+from rigs.raft_cluster import PATIENCE, are_linked, info, kill, nodes_with_seeds, print_logs_of_failure
+
+ORRERYD = os.path.abspath(sys.argv[1])
+WORK = tempfile.mkdtemp(prefix="restore-")
+
+
+def mark(node):
+    return Path(node.directory, "restored")
+
+
+def serves(node, value):
+    return is_primary(node.port) and ask(node.port, "GET", "key") == value
+
+
+def write(nodes, key, value):
+    """Starts both nodes, gives both the key, and kills them."""
+    for node in nodes:
+        node.start()
+    check(wait_for(lambda: are_linked(nodes, 1) and ask(nodes[0].port, "MSET", "key", value, key, value) == b"OK", PATIENCE) and
+          wait_for(lambda: ask(nodes[1].port, "KEYS", key) and list(Path(nodes[0].directory).glob("config.*")), PATIENCE),
+          f"both nodes have the {value} value")
+    kill(*nodes)
+
+
+def check_waits(node, other, what):
+    line = f"is restored, and waits for 127.0.0.1 port {other.port}"
+    before = Path(node.log).read_text().count(line)
+    node.start()
+    check(wait_for(lambda: Path(node.log).read_text().count(line) > before, PATIENCE) and
+          info(node)["cluster_state"] == "fail" and node.get("/readyz")[0] == 503 and mark(node).exists(), what)
+
+
+def restore(coordination):
+    nodes = first, second = nodes_with_seeds(ORRERYD, WORK, coordination, 1, 2, ["--coordination", coordination])
+    backup = os.path.join(WORK, coordination + "-backup")
+    write(nodes, "{key}1", "old")
+    shutil.copytree(first.directory, backup)
+    write(nodes, "{key}2", "new")
+    check("is a copy" not in Path(first.log).read_text(), "a restart is no restore")
+
+    shutil.rmtree(first.directory)
+    shutil.copytree(backup, first.directory)
+    check_waits(first, second, "the restored primary waits for its replica")
+    kill(first)
+    check_waits(first, second, "it also waits after another restart")
+    second.start()
+    check(wait_for(lambda: serves(second, b"new") and are_linked(nodes, 1) and not mark(first).exists(), PATIENCE),
+          "the newer data win, and the mark goes")
+    if coordination == "epoch-vote":
+        kill(*nodes)
+        mark(second).touch()
+        check_waits(second, first, "an operator can set the mark")
+        kill(second)
+        mark(second).unlink()
+        second.start()
+        check(wait_for(lambda: serves(second, b"new"), PATIENCE), "an operator can remove it")
+
+
+try:
+    for kind in "raft", "epoch-vote":
+        restore(kind)
+        end_children()
+finally:
+    end_children()
+    print_logs_of_failure(WORK)
+    shutil.rmtree(WORK, ignore_errors=True)
+finish()
