@@ -3,7 +3,7 @@
  *   node.c      life: new, step, deadline, digest
  *   parts.c     one row for each part: when it begins, steps, settles, resets
  *   boot.c      where a life comes from: identity and files; CLUSTER RESET
- *   peer.c      frames from peers: who may speak, dispatch to machines
+ *   peer.c      frames from peers go to the machines; admission.c says who may speak
  *   view.c      what checks and operators see
  *
  * Each folder calls only those below it (tests/checks/floors.sh):

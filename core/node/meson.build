@@ -1,5 +1,6 @@
 # All machines composed: one step, one deadline.
 core_sources += files(
+  'admission.c',
   'ahead.c',
   'boot.c',
   'node.c',

@@ -1,4 +1,4 @@
-/* peer.h - frames from peers: who may speak, dispatch to machines */
+/* peer.h - frames from peers go to the machines. */
 #ifndef ORR_NODE_PEER_H
 #define ORR_NODE_PEER_H
 
