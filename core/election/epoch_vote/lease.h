@@ -61,7 +61,7 @@
  * and TAKEOVER take an epoch without a vote, so two nodes may claim the same one and never hear
  * of each other. In both cases the majority that grants a lease has a voter that knows of the
  * rival. That voter names the rival's epoch in its grant, and the primary takes a greater one
- * before it serves (node/cluster/role.c, node/epoch_vote/primary.c). That voter may
+ * before it serves (node/cluster/fence.c, node/epoch_vote/primary.c). That voter may
  * have been replaced or wiped. So a primary whose lease has lapsed also takes a greater epoch
  * if a mate falls silent before it has spoken again, and the cluster has used a later epoch.
  *

@@ -2,6 +2,7 @@
 core_sources += files(
   'apply.c',
   'facts.c',
+  'fence.c',
   'handover.c',
   'leave.c',
   'meet.c',

@@ -133,6 +133,8 @@ bool orr_node_lacks_own_primary(const OrrNode *node);
 /* True while another process seems to run with the id of this node (facts.c). The voters would
  * grant leases to both. */
 bool orr_node_has_duplicate(const OrrNode *node);
+/* With a planted bug, a node that is configured to copy itself does so. */
+bool orr_node_replicates_itself(const OrrNode *node);
 /* Nothing that it was in the cluster which it leaves binds it any more. */
 void orr_node_forget_role(OrrNode *node, OrrEffects *out);
 /* For apply.c: the map names this node as the primary of a new epoch. `unfollowed`: it replaces
