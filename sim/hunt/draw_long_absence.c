@@ -195,6 +195,8 @@ sim_draw_long_absence(Timeline *self)
     }
     if (is_restored && !is_secret) {
         sim_draw_from(self, silences, "{leaver}", back_ms, sim_draw_between_ms(draw, 0, 400));
+        /* The backups are older than the Raft log, so most voters may lose it. */
+        draw->traits |= (draw->traits & HUNT_SWITCHES) != 0 ? HUNT_NEEDS_REPAIR : 0;
     }
     g_array_set_size(self->moments, 0);
     g_array_append_val(self->moments, back_ms);

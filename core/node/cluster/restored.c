@@ -118,12 +118,13 @@ do_most_other_voters_confirm(const OrrNode *node)
     return 2 * confirming > others;
 }
 
-/* The copy may be older than the node's first list of members. */
+/* The copy may be older than all other members, which the seeds then name. */
 static bool
 have_all_answered(const OrrNode *node)
 {
     return orr_restored_awaited(node) == NULL &&
-           !(orr_node_is_alone(node) && orr_node_is_part_of_more(node));
+           !(orr_node_is_alone(node) &&
+             (orr_node_is_part_of_more(node) || orr_node_has_other_seeds(node)));
 }
 
 static bool
@@ -154,7 +155,7 @@ orr_restored_settle(OrrNode *node)
         orr_restored_confirm_map(node);
     }
     if (node->context.restore_stage == ORR_RESTORE_ASKS_SHARD &&
-        (has_trusted_primary(node) || orr_restored_awaited(node) == NULL)) {
+        (has_trusted_primary(node) || have_all_answered(node))) {
         node->role.was_excluded |= node->era.kind->merges; /* It asks its mates for the era. */
         enter(node, ORR_RESTORE_CATCHES_UP);
     }
