@@ -109,7 +109,7 @@ sim_model_note_clock(SimModel *model, int64_t ms)
     guint kept = peaks->len;
     int64_t ahead_ms = ms - model->world->now_ns / ORR_NS_PER_MS;
 
-    if (model->world->formed) {
+    if (model->world->clients_open) {
         model->ahead_least_ms = MIN(model->ahead_least_ms, ahead_ms);
         model->ahead_most_ms = MAX(model->ahead_most_ms, ahead_ms);
     } else {

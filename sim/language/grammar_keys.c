@@ -42,6 +42,11 @@ const SimKeyRow sim_grammar_keys[] = {
     {"cluster.weights", "Weights of primaries for `slots: weights`; by default 100", NULL},
     {"cluster.formed",
      "`no`: the run begins when the nodes start, before they have formed a cluster", "yes"},
+    {"cluster.early-clients",
+     "`yes`: with `formed: no`, the clients do not wait until the cluster has formed", "yes"},
+    {"cluster.seeds",
+     "The nodes that each node has in its setting `seeds`; by default all, or 16 of them",
+     "n1 n2"},
     {"cluster.voters", "The setting `voters`: primaries or all", "all"},
     {"cluster.settings",
      "Settings of all nodes, or of some: `n1..n3: {NAME: value}`. Redis's names take Redis's "

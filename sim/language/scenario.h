@@ -33,6 +33,7 @@ typedef struct SimNodeSpec {
     unsigned cluster; /* index; 0 where there is one only */
     OrrRole role;     /* at the start */
     bool spare;       /* not started, in no member list: waits for `join` */
+    bool is_seed;     /* The other nodes may have it in `seeds`. */
     bool in_memory;   /* `appendonly: no`: its data ends with its process */
     uint32_t weight;  /* for the dealing of slots; 100 is usual */
     OrrSettings settings;
@@ -346,6 +347,8 @@ typedef struct SimScenario {
     SimSentence rebalance; /* SIM_COMMAND_REBALANCE_BOUNDED of `use`, or SIM_SENTENCE_NONE */
     OrrSettings settings;  /* what nodes have unless they have their own */
     bool formed; /* nodes know each other at time 0; false: only seeds, and MEET does it */
+    bool early_clients; /* The clients do not wait until the cluster has formed. */
+    bool names_seeds;   /* The file has the key `seeds`. */
 
     const SimLinkRule *links;
     unsigned link_count;

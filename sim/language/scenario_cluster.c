@@ -197,6 +197,46 @@ read_nodes(SimReader *self, const ConfigNode *cluster)
     }
 }
 
+static void
+each_seed(SimReader *self, const char *name, ConfigPlace place, void *context)
+{
+    unsigned index = known_node(self, name, place);
+
+    (void)context;
+    if (index != SIM_NAMES_NONE && node_at(self, index)->spare) {
+        sim_read_problem(self, place, "`%s` is a spare; name a node that runs from the start",
+                         name);
+    } else if (index != SIM_NAMES_NONE) {
+        node_at(self, index)->is_seed = true;
+        self->scenario->names_seeds = true;
+    }
+}
+
+static void
+read_start(SimReader *self, const ConfigNode *cluster)
+{
+    static const char *const no_yes[] = {"no", "yes", NULL};
+    SimScenario *scenario = self->scenario;
+    const ConfigNode *seeds = sim_read_child(cluster, "seeds");
+    size_t problems = config_problems_count(self->problems);
+
+    for (guint i = 0; i < self->nodes->len; i++) {
+        node_at(self, i)->is_seed = seeds == NULL && !node_at(self, i)->spare;
+    }
+    if (seeds != NULL) {
+        for_each_name(self, seeds, each_seed, NULL);
+        if (!scenario->names_seeds && config_problems_count(self->problems) == problems) {
+            sim_read_problem(self, seeds->key_place, "`seeds` needs a node, as in `seeds: n1`");
+        }
+    }
+    scenario->formed = sim_read_word(self, cluster, "formed", no_yes, 1) == 1;
+    scenario->early_clients = sim_read_word(self, cluster, "early-clients", no_yes, 0) == 1;
+    if (scenario->early_clients && scenario->formed) {
+        sim_read_problem(self, sim_read_child(cluster, "early-clients")->key_place,
+                         "`early-clients: yes` needs `formed: no`");
+    }
+}
+
 typedef struct Group {
     GArray *nodes; /* unsigned */
     unsigned *(*field)(SimNodeSpec *);
@@ -609,7 +649,6 @@ void
 sim_read_cluster(SimReader *self)
 {
     static const char *const deals[] = {"even", "weights", "ring", NULL};
-    static const char *const no_yes[] = {"no", "yes", NULL};
     ConfigNode *root = config_tree_root(self->tree);
     ConfigNode *cluster = sim_read_child(root, "cluster");
 
@@ -631,7 +670,7 @@ sim_read_cluster(SimReader *self)
             self->scenario->deal =
                 (SimDeal)sim_read_word(self, cluster, "slots", deals, SIM_DEAL_EVEN);
         }
-        self->scenario->formed = sim_read_word(self, cluster, "formed", no_yes, 1) == 1;
+        read_start(self, cluster);
     }
     self->scenario->nodes = sim_read_keep(self, self->nodes, &self->scenario->node_count);
     self->nodes = NULL;

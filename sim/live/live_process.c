@@ -66,8 +66,9 @@ add_seeds(GPtrArray *words, const SimHost *host)
     for (uint32_t i = 0; i < world->host_count && count < SEEDS_MAX; i++) {
         const SimHost *other = &world->hosts[i];
 
-        if (other == host || other->spec->cluster != host->spec->cluster ||
-            other->spec->spare || host->config.seed_count == 0) {
+        if ((other == host && !world->scenario->names_seeds) ||
+            other->spec->cluster != host->spec->cluster || !other->spec->is_seed ||
+            host->config.seed_count == 0) {
             continue;
         }
         if (count++ == 0) {

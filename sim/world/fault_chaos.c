@@ -150,6 +150,17 @@ disarm(SimWorld *world)
     }
 }
 
+static const SimHost *
+first_remaining_host(const SimWorld *world)
+{
+    uint32_t i = 0;
+
+    while (i + 1 < world->host_count && (world->hosts[i].left || world->hosts[i].spec->spare)) {
+        i++;
+    }
+    return &world->hosts[i];
+}
+
 /* A node with an empty disk may wait for a seed that has moved or left. Its log says so, and
  * the operator corrects its seeds. */
 static void
@@ -174,6 +185,9 @@ correct_seeds(SimHost *host)
         has_changed |= has_left || orr_address_compare(&host->seeds[k], &seed) != 0;
         host->seeds[event.seeds.count] = seed;
         event.seeds.count += !has_left;
+    }
+    if (has_changed && event.seeds.count == 0 && world->scenario->names_seeds) {
+        host->seeds[event.seeds.count++] = first_remaining_host(world)->address;
     }
     host->config.seed_count = event.seeds.count;
     if (has_changed) {
@@ -205,10 +219,12 @@ sim_chaos_settle(SimWorld *world)
         SimHost *host = &world->hosts[i];
 
         sim_host_resume(host);
-        if (!sim_host_lives(host) && host->boots > 0 && !host->left && !settle->leave_down) {
+        if (!sim_host_lives(host) && (host->boots > 0 || host->starts_late) && !host->left &&
+            !settle->leave_down) {
             sim_fault_restart(world, host, host->boots);
         }
-        if (host->node != NULL && orr_node_awaits_seeds(host->node)) {
+        if (host->node != NULL && (!world->formed || world->scenario->names_seeds ||
+                                   orr_node_awaits_seeds(host->node))) {
             correct_seeds(host);
         }
     }

@@ -152,6 +152,10 @@ end_process(SimWorld *world, SimStrike *strike, SimHost *host)
     if (host->process == SIM_PROCESS_ABSENT) {
         return;
     }
+    if (host->boots == 0) {
+        host->starts_late = true;
+        sim_network_set_host(world->network, world->now_ns, host->endpoint, !power);
+    }
     if (stop) {
         sim_disk_stop(host->disk, world->now_ns);
     } else {

@@ -149,7 +149,7 @@ on_world_event(SimWorld *world, const SimEvent *event)
     } else if (event->target & SIM_WARMER) { /* A rebalancer uses this bit, too. */
         sim_warmer_on_event(world, event->target & ~SIM_WARMER, event->arg[0]);
     } else if (event->target & SIM_BOOT) {
-        sim_host_boot(&world->hosts[event->target & ~SIM_BOOT]);
+        sim_world_boot_first(&world->hosts[event->target & ~SIM_BOOT]);
     } else if (event->target & SIM_MORE) {
         OrrEvent more = {.type = ORR_EVENT_REQUEST, .request = {.client = event->arg[0]}};
 

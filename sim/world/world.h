@@ -91,6 +91,7 @@ typedef struct SimHost {
     OrrRng rng;
     uint32_t boots;
     bool left;              /* it was told to leave, and stays away */
+    bool starts_late;       /* A fault has come before its first start. */
     bool stops_unconfirmed; /* It has warned that a replica lacks its last writes. */
     uint32_t settings_due; /* So many changes of `config.settings` have not reached the node. */
     /* the processor */
@@ -240,6 +241,7 @@ SimDistribution sim_distribution_of(const SimDist *dist);
 void sim_world_build(SimWorld *world);
 /* world_phase.c: from boot to the scenario's 0. */
 void sim_world_start(SimWorld *world);
+void sim_world_boot_first(SimHost *host);
 void sim_world_on_phase(SimWorld *world);
 void sim_world_lay_links(SimWorld *world);
 /* world_ahead.c: fetches into the cache what the next events will touch. */

@@ -205,7 +205,7 @@ give_slots(SimHost *host, const uint32_t *owner, uint32_t shard)
 /* ---- hosts */
 
 /* Where a node looks for the others first: everybody of a small cluster,
- * some of a large one. */
+ * some of a large one. Seeds that the file names are the same for all, also for themselves. */
 static void
 give_seeds(SimHost *host)
 {
@@ -214,7 +214,7 @@ give_seeds(SimHost *host)
     uint32_t start = 0;
 
     host->seeds = g_new(OrrAddress, SEEDS_MAX);
-    if (cluster->node_count > SEEDS_MAX) {
+    if (cluster->node_count > SEEDS_MAX && !world->scenario->names_seeds) {
         start = (uint32_t)orr_rng_below(&host->rng, cluster->node_count);
     }
     for (uint32_t i = 0; i < cluster->node_count && host->config.seed_count < SEEDS_MAX; i++) {
@@ -223,7 +223,8 @@ give_seeds(SimHost *host)
         if (i == 0 && start != 0) {
             other = cluster->nodes[0]; /* one that all know: the views find together */
         }
-        if (other != host->index && !world->scenario->nodes[other].spare) {
+        if (world->scenario->nodes[other].is_seed &&
+            (other != host->index || world->scenario->names_seeds)) {
             host->seeds[host->config.seed_count++] = sim_address_of_number(other + 1);
         }
     }

@@ -4,7 +4,7 @@
  *     boot --formed--> preload --written and copied--> the scenario's 0
  *
  * Where the scenario says that nodes are not formed (it wants to watch them form), its 0 is the
- * boot, and clients join when all is formed.
+ * boot, and clients join when all is formed, or at once with `early-clients`.
  */
 #include "client.h"
 #include "fault.h"
@@ -158,13 +158,22 @@ sim_world_start(SimWorld *world)
     }
 }
 
+/* A command may have started the node already, or may keep it down. */
+void
+sim_world_boot_first(SimHost *host)
+{
+    if (host->boots == 0 && !host->starts_late) {
+        sim_host_boot(host);
+    }
+}
+
 void
 sim_world_on_phase(SimWorld *world)
 {
     if (!world->formed && sim_world_is_formed(world) && world->listener->lww_is_ready(world)) {
         note_formed(world);
     }
-    if (world->formed && !world->clients_open) {
+    if ((world->formed || world->scenario->early_clients) && !world->clients_open) {
         world->clients_open = true;
         sim_clients_preload(world);
     }
@@ -175,6 +184,8 @@ sim_world_on_phase(SimWorld *world)
             begin(world);
         }
         sim_clients_begin(world);
+    }
+    if (world->clients_begun && world->formed) {
         return;
     }
     if (!world->begun && world->now_ns > PROLOGUE_MAX_NS) {
