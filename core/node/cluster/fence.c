@@ -477,8 +477,8 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         return *awaited != NULL ? "another replica may have newer data"
                                 : orr_election_wait_reason(node->election);
     }
-    if (orr_node_awaits_seeds(node) && node->role.fence == ORR_FENCE_BOOTING &&
-        fuller_mate(node) == NULL) {
+    if (orr_node_awaits_seeds(node) && orr_node_has_other_seeds(node) &&
+        node->role.fence == ORR_FENCE_BOOTING && fuller_mate(node) == NULL) {
         return "its directory is new, and a seed has not answered";
     }
     if (orr_new_disk_awaited(node) != NULL) {

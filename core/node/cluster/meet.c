@@ -2,6 +2,8 @@
 #include "node/cluster/new_disk.h"
 #include "node/internal.h"
 
+#define LISTEN_ROUNDS 2u
+
 void
 orr_node_meets_reset(OrrNode *node, OrrEffects *out)
 {
@@ -70,6 +72,36 @@ orr_node_has_other_seeds(const OrrNode *node)
     return false;
 }
 
+bool
+orr_node_has_listened(const OrrNode *node)
+{
+    return node->meets.rounds_listened >= LISTEN_ROUNDS;
+}
+
+/* A paused process hears nothing, so a long pause counts as one heartbeat. */
+static void
+count_round(OrrNode *node)
+{
+    OrrMeets *meets = &node->meets;
+
+    if (!orr_node_has_listened(node) &&
+        node->now.mono_ns - MAX(meets->listened_at, node->context.boot_ns) >=
+            orr_heartbeat_ns(&node->context)) {
+        meets->listened_at = node->now.mono_ns;
+        meets->rounds_listened++;
+    }
+}
+
+/* A node that is its own only seed can ask nobody. The members of an earlier cluster have it as
+ * a seed, too, and probe it in each heartbeat. Without `cluster` it would be foreign to them.
+ */
+static bool
+awaits_survivors(const OrrNode *node)
+{
+    return node->config.seed_count > 0 && !orr_id_is_none(&node->config.cluster) &&
+           !orr_node_has_listened(node);
+}
+
 /* A cluster with Raft waits for its seeds when it founds its log. */
 bool
 orr_node_awaits_seeds(const OrrNode *node)
@@ -77,7 +109,7 @@ orr_node_awaits_seeds(const OrrNode *node)
     return !node->meets.knows_cluster && node->saved.voters == 0 && node->consensus == NULL &&
            node->role.served_epoch == 0 &&
            (node->config.slot_range_count > 0 || node->config.role == ORR_ROLE_REPLICA) &&
-           orr_node_has_other_seeds(node);
+           (orr_node_has_other_seeds(node) || awaits_survivors(node));
 }
 
 static bool
@@ -88,22 +120,27 @@ is_ipv4(const OrrAddress *address)
     return memcmp(address->ip, any.ip, sizeof any.ip - 4) == 0;
 }
 
-/* In the first epoch all slots are where the files say, so a failed member hides nothing. */
-static bool
-is_known_as_gone(const OrrNode *node, const OrrAddress *seed)
+bool
+orr_node_has_member_at(const OrrNode *node, const OrrAddress *address, OrrMemberState state)
 {
     const OrrMembers *members = node->context.members;
 
     for (size_t i = 0; i < members->count; i++) {
-        const OrrMember *member = members->list[i];
-
-        if ((member->state == ORR_MEMBER_FORGOTTEN ||
-             (member->state == ORR_MEMBER_FAILED && node->context.current_epoch <= 1)) &&
-            orr_address_compare(&member->address, seed) == 0) {
+        if (members->list[i]->state == state &&
+            orr_address_compare(&members->list[i]->address, address) == 0) {
             return true;
         }
     }
     return false;
+}
+
+/* In the first epoch all slots are where the files say, so a failed member hides nothing. */
+static bool
+is_known_as_gone(const OrrNode *node, const OrrAddress *seed)
+{
+    return orr_node_has_member_at(node, seed, ORR_MEMBER_FORGOTTEN) ||
+           (node->context.current_epoch <= 1 &&
+            orr_node_has_member_at(node, seed, ORR_MEMBER_FAILED));
 }
 
 /* A host name may have addresses of both IP versions, of which a cluster uses one. */
@@ -151,10 +188,29 @@ orr_node_note_echo(OrrNode *node, const OrrMessage *message)
     }
 }
 
+/* An offset of 1 is that of an lww shard without data. */
+static bool
+has_data(const OrrPulse *pulse)
+{
+    return pulse->offset > 1 || (pulse->more_flags & ORR_PULSE_HAS_KEYS) != 0;
+}
+
+static bool
+has_past(const OrrPulse *pulse)
+{
+    return has_data(pulse) || pulse->current_epoch > 1;
+}
+
+bool
+orr_node_defers_newcomer(const OrrNode *node, const OrrMessage *message)
+{
+    return orr_node_awaits_seeds(node) && !orr_node_has_other_seeds(node) &&
+           orr_message_body(message->type) == ORR_BODY_PULSE && !has_past(&message->pulse);
+}
+
 /* A peer with data or a later epoch has a past, and is heard only when this node has all its
  * tables. Nodes that wait take no writes. So a peer with data is of the cluster that has
- * served, and knows which seeds have left it. An offset of 1 is that of an lww shard without
- * data.
+ * served, and knows which seeds have left it.
  *
  * A map without free slots ends the wait, too, because the files of earlier releases may name a
  * seed that never starts. */
@@ -162,9 +218,8 @@ static void
 hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
 {
     const OrrPulse *pulse = &message->pulse;
-    bool has_data = pulse->offset > 1 || (pulse->more_flags & ORR_PULSE_HAS_KEYS) != 0;
 
-    if ((has_data || pulse->current_epoch > 1) &&
+    if (has_past(pulse) &&
         (pulse->members_digest != orr_members_digest(node->context.members) ||
          pulse->slots_digest != orr_slotmap_digest(node->context.slotmap))) {
         return;
@@ -173,7 +228,7 @@ hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message
     if (message->type == ORR_MESSAGE_PONG) {
         mark_asked_seed(node, pulse);
     }
-    if (has_data || find_silent_seed(node) == NULL ||
+    if (has_data(pulse) || find_silent_seed(node) == NULL ||
         orr_slotmap_uncovered(node->context.slotmap) == 0) {
         node->meets.knows_cluster = true;
         node->context.members->change++;
@@ -324,6 +379,7 @@ meet_again(OrrNode *node, OrrEffects *out)
 void
 orr_node_meets_time(OrrNode *node, OrrEffects *out)
 {
+    count_round(node);
     meet_again(node, out);
     tell_of_silent_seeds(node, out);
     tell_of_awaited_seed(node, out);

@@ -27,8 +27,10 @@ typedef struct OrrMeets {
     /* The node has `slots`, and with this disk it has never heard all its seeds. So it may be
      * wiped, and lack members. Stored. */
     bool lacks_seed;
-    bool silence_told;       /* that no seed answers */
-    OrrAddress awaited_told; /* The log has named this seed or voter as awaited. */
+    unsigned rounds_listened; /* The node has run for this many heartbeats, up to a limit. */
+    OrrTime listened_at;      /* The last of them ended at this time. */
+    bool silence_told;        /* that no seed answers */
+    OrrAddress awaited_told;  /* The log has named this seed or voter as awaited. */
     OrrMeet list[ORR_MEETS_MAX];
 } OrrMeets;
 
@@ -47,12 +49,20 @@ bool orr_node_is_alone(const OrrNode *node);
 void orr_node_note_answer(OrrNode *node, const OrrAddress *from, const OrrMessage *message);
 /* The node has received its own MEET, so that seed is another address of the node itself. */
 void orr_node_note_echo(OrrNode *node, const OrrMessage *message);
+/* True if the node has run for two heartbeats. Each node that takes it for a member or a seed
+ * has probed it by then, unless that node is down or cut off. */
+bool orr_node_has_listened(const OrrNode *node);
 /* True while a node with an empty directory must not serve or stand. It may have lost its disk,
  * and a silent seed may belong to a cluster that serves without it. */
 bool orr_node_awaits_seeds(const OrrNode *node);
+/* True if this node is the only seed, and must not answer the sender yet. The sender may be
+ * empty, too, and would take the answer for all that there is to know. */
+bool orr_node_defers_newcomer(const OrrNode *node, const OrrMessage *message);
 /* True if no seed has answered, and each known peer is in another shard without slots. Such
  * peers may be new nodes that know nothing of this node's cluster. */
 bool orr_node_knows_only_spares(const OrrNode *node);
+bool orr_node_has_member_at(const OrrNode *node, const OrrAddress *address,
+                            OrrMemberState state);
 bool orr_node_has_other_seeds(const OrrNode *node);
 
 #endif

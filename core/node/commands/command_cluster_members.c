@@ -371,7 +371,9 @@ orr_cluster_set_config_epoch(OrrCommandContext *context)
     epoch = (uint64_t)wanted + 1; /* orr_epoch_for_redis() says why */
     /* A node with seeds may have lost its disk, and would outrank the owners of its data. */
     if (!orr_node_is_alone(node) || orr_cluster_may_lack_owners(node) ||
-        (orr_node_has_other_seeds(node) && orr_node_self(node)->shard->slot_count > 0)) {
+        (orr_node_has_other_seeds(node) && orr_node_self(node)->shard->slot_count > 0) ||
+        (node->config.seed_count > 0 && node->config.slot_range_count > 0 &&
+         orr_node_self(node)->shard->slot_count > 0)) {
         orr_reply_error(context->reply, "ERR The user can assign a config epoch only when the "
                                         "node does not know any other node.");
         return;
