@@ -217,7 +217,7 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     case ORR_KINSHIP_UNRELATED:
         /* a primary that was emptied knows nothing of the histories before */
         return !naive && asker->offset > (self->provisional ? 0 : self->lineage.offset) &&
-                       (self->counters.lost_data ||
+                       (self->provisional || self->counters.lost_data ||
                         !orr_lineage_is_older(asker, &self->lineage))
                    ? VERDICT_BEHIND
                    : VERDICT_COPY;
