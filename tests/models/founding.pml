@@ -1,5 +1,5 @@
 /* The switch of a running cluster from epoch-vote to a Raft log. The code is in
- * core/node/raft/founding.c and switch.c.
+ * core/node/raft/founding.c, founding_waits.c and switch.c.
  *
  * Three members are the old voters, and member 2 alone is the voter of the log. Member 0 is the
  * primary that FOUND names, and member 1 is its replica. Two attempts to found may overlap or

@@ -93,8 +93,9 @@ typedef struct OrrCoordinator {
     void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);
 
     /* These five may be NULL. */
-    /* True if this node has joined a log of which only its founder may have the first entry. */
-    bool (*awaits_founder)(const OrrNode *node);
+    /* True if the voters may answer and yet elect no leader: they are restored, or only the
+     * founder of their log may have its first entry. */
+    bool (*is_stuck)(const OrrNode *node);
     /* Returns true if only nodes with ORR_CAN_RAFT may join. */
     bool (*needs_raft)(const OrrNode *node);
     /* Says why the kind keeps this node from serving or from taking over; or NULL. */

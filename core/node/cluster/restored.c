@@ -127,6 +127,13 @@ have_all_answered(const OrrNode *node)
              (orr_node_is_part_of_more(node) || orr_node_has_other_seeds(node)));
 }
 
+/* Members that have joined since the copy may be a majority. */
+bool
+orr_restored_has_heard_all(const OrrNode *node)
+{
+    return have_all_answered(node) && orr_node_has_listened(node);
+}
+
 static bool
 has_trusted_primary(const OrrNode *node)
 {
@@ -151,7 +158,7 @@ orr_restored_settle(OrrNode *node)
     }
     if (node->context.restore_stage == ORR_RESTORE_ASKS_MAP &&
         node->coordinator->decides_alone(node) &&
-        (do_most_other_voters_confirm(node) || have_all_answered(node))) {
+        (do_most_other_voters_confirm(node) || orr_restored_has_heard_all(node))) {
         orr_restored_confirm_map(node);
     }
     if (node->context.restore_stage == ORR_RESTORE_ASKS_SHARD &&

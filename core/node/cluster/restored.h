@@ -37,6 +37,8 @@ void orr_restored_confirm_map(OrrNode *node);
 void orr_restored_settle(OrrNode *node);
 void orr_restored_keep_house(OrrNode *node, OrrEffects *out);
 bool orr_restored_is_waiting(const OrrNode *node);
+/* True if all members have answered, and unknown ones have had time to speak. */
+bool orr_restored_has_heard_all(const OrrNode *node);
 /* A member whose answer this node lacks, a silent one if possible; or NULL. */
 const OrrMember *orr_restored_awaited(const OrrNode *node);
 

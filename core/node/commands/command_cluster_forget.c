@@ -298,8 +298,7 @@ orr_cluster_forget_lost(OrrCommandContext *context)
 {
     const OrrNode *node = orr_command_node(context);
     const OrrMembers *members = node->context.members;
-    bool awaits_founder =
-        node->coordinator->awaits_founder != NULL && node->coordinator->awaits_founder(node);
+    bool is_stuck = node->coordinator->is_stuck != NULL && node->coordinator->is_stuck(node);
     bool accepted = orr_word_is(context->args[context->arg_count - 1], "accept-loss");
     size_t end = context->arg_count - accepted;
 
@@ -307,13 +306,13 @@ orr_cluster_forget_lost(OrrCommandContext *context)
         orr_command_reply_subcommand_syntax(context);
         return;
     }
-    if (!awaits_founder && orr_members_agree(members, answers, NULL) &&
+    if (!is_stuck && orr_members_agree(members, answers, NULL) &&
         (members->voters_once == 0 ||
          members->voters_there >= orr_members_majority_now(members))) {
         orr_reply_error(context->reply,
                         "ERR A majority of the voters answers, so nothing has to "
                         "be given up: use CLUSTER FORGET. If these voters have lost their Raft "
-                        "log, stop them first");
+                        "log, stop them first. If they are restored, ask one of them");
         return;
     }
     if (!names_the_lost(context, end) || !names_all(context, end)) {

@@ -33,13 +33,15 @@ hears_most_voters(const OrrNode *node)
 
 /* A cluster that was restored from a backup writes other entries at the same positions of its
  * log. A node that joined after the backup has the discarded ones. So the entries that admit a
- * member must come from other nodes, as long as most voters answer. */
+ * member must come from other nodes, as long as most voters answer. A restored node that has
+ * not voted yet has written no such entry, and follows the longest log. */
 bool
 orr_forks_is_suspect(const OrrNode *node, const OrrMember *peer, uint64_t applied)
 {
     const OrrClusterMap *map = node->consensus->map;
 
     return applied > map->index && orr_cluster_map_member(map, &peer->id) == NULL &&
+           orr_raft_trust(node->consensus->log.raft) != RAFT_TRUST_NONE &&
            hears_most_voters(node);
 }
 
@@ -58,8 +60,8 @@ orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t applied)
         row->ahead_term = status.term;
         row->ahead_since = node->now.mono_ns;
     } else if (node->now.mono_ns - row->ahead_since > node->config.settings.node_timeout_ns) {
-        orr_forks_note_other_log(node, peer,
-                                 "joined after this cluster's backup: empty its directory");
+        orr_forks_note_other_log(
+            node, peer, "is newer than this cluster's backup: stop one side, or restore again");
     }
 }
 

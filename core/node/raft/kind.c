@@ -249,10 +249,6 @@ restore_log(OrrNode *node, const OrrSavedState *saved)
     }
     self->saved.needs_log |= !saved->found || saved->follows_raft;
     self->founding = (OrrFounding){.changed_at = node->now.mono_ns, .stored = true};
-    if (!saved->found && node->config.slot_range_count > 0) {
-        /* This node may replace a lost one. The survivors get time to tell of their log. */
-        self->founding.not_before = node->now.mono_ns + 2 * orr_heartbeat_ns(&node->context);
-    }
     self->other_election = g_new0(OrrElection, 1);
     *self->other_election = (OrrElection){.kind = &orr_raft_election,
                                           .context = &node->context,
@@ -641,6 +637,12 @@ orr_consensus_awaits_founder(const OrrNode *node)
            node->now.mono_ns >= node->consensus->entries_seen_until;
 }
 
+static bool
+is_stuck(const OrrNode *node)
+{
+    return orr_consensus_awaits_founder(node) || orr_consensus_awaits_answers(node);
+}
+
 static OrrTime
 open_slots_deadline(const OrrNode *node)
 {
@@ -685,7 +687,7 @@ const OrrCoordinator orr_raft_coordinator = {
     .open_slots_deadline = open_slots_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,
-    .awaits_founder = orr_consensus_awaits_founder,
+    .is_stuck = is_stuck,
     .needs_raft = needs_raft,
     .wait_reason = orr_consensus_wait_reason,
     .describe = orr_consensus_describe,

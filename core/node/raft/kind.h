@@ -17,6 +17,7 @@
  *
  *   kind.c      the table, the phases, and messages
  *   founding.c  the agreement on the first entry; tests/models/founding.pml
+ *   founding_waits.c  the conditions of that agreement
  *   switch.c    the leases of a running cluster during that agreement
  *   relay.c     messages between voters without a direct link
  *   log.c       drives the Raft machine, and applies committed entries to the map
@@ -333,6 +334,8 @@ void orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t appli
 bool orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied);
 
 /* restored.c */
+/* True if this node is restored, and has found no leader within a node timeout. */
+bool orr_consensus_awaits_answers(const OrrNode *node);
 void orr_consensus_update_trust(OrrNode *node);
 
 /* founding.c */
@@ -340,6 +343,14 @@ void orr_founding_work(OrrNode *node, OrrEffects *out);
 void orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, OrrEffects *out);
 /* An operator has forgotten this member. If it is the founder, the wait for it ends. */
 void orr_founding_on_forgotten(OrrNode *node, const OrrId *id, OrrEffects *out);
+
+/* founding_waits.c */
+/* The reason why this node cannot agree to an attempt, or ORR_FOUNDING_READY. */
+OrrFoundingObstacle orr_founding_own_obstacle(const OrrNode *node);
+/* The same for the whole cluster, as far as this node knows it. */
+OrrFoundingObstacle orr_founding_obstacle(const OrrNode *node);
+/* True if this node is the one to begin an attempt. */
+bool orr_founding_may_begin(const OrrNode *node);
 const char *orr_founding_wait_reason(const OrrNode *node);
 /* Returns the seed whose silence is that reason, or NULL. */
 const OrrAddress *orr_founding_awaited_seed(const OrrNode *node);

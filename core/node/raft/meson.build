@@ -4,6 +4,7 @@ core_sources += files(
   'follow.c',
   'forks.c',
   'founding.c',
+  'founding_waits.c',
   'info.c',
   'kind.c',
   'leader.c',

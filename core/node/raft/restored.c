@@ -21,8 +21,20 @@ has_entries_of_all(const OrrNode *node)
             return false;
         }
     }
-    return map->members->len > 0 || (orr_restored_awaited(node) == NULL &&
-                                     node->now.mono_ns >= node->consensus->entries_seen_until);
+    /* A member that has joined since the copy is not in the map yet. */
+    return orr_restored_has_heard_all(node) &&
+           (map->members->len > 0 ? node->consensus->greatest_index <= map->index
+                                  : node->now.mono_ns >= node->consensus->entries_seen_until);
+}
+
+bool
+orr_consensus_awaits_answers(const OrrNode *node)
+{
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+
+    return node->context.restore_stage == ORR_RESTORE_ASKS_MAP &&
+           orr_id_is_none(&status.leader) &&
+           node->now.mono_ns - node->context.boot_ns >= node->config.settings.node_timeout_ns;
 }
 
 void

@@ -388,7 +388,7 @@ test_a_node_from_after_the_backup_is_not_followed(void)
         box_boot(box, 3);
         run(box, 4 * N);
 
-        T_TRUE(box_traced(box, "joined after this cluster's backup"));
+        T_TRUE(box_traced(box, "is newer than this cluster's backup"));
         box_kill(box, 3);
         T_EQ(box_owner(box, 0), 0);
         T_STR_EQ(ask(box, 1, "CLUSTER FAILOVER"), "+OK\r\n");

@@ -1,0 +1,207 @@
+/* founding_waits.c - the conditions under which a cluster may found its log. The rules in
+ * capitals are those of tests/models/founding.pml. */
+#include "node/epoch_vote/kind.h"
+#include "node/raft/kind.h"
+
+/* A plan that waits does not count. It may wait for a node that has lost its disk, and that
+ * serves only in a log. Nor does a paused plan, whose last moves are obstacles by themselves.
+ */
+static bool
+has_busy_plan(const OrrNode *node)
+{
+    OrrRebalanceView view;
+
+    if (!orr_rebalance_is_active(node->rebalance->plan->state)) {
+        return false;
+    }
+    orr_node_rebalance_view(node, &view);
+    return view.state != ORR_REBALANCE_PAUSED && view.waiting == ORR_REBALANCE_NO_WAIT;
+}
+
+/* An elector that has lost its disk confirms nothing without a log, so this wait ends. All
+ * members agree on the map, and thereby on the election. */
+static bool
+awaits_electors(const OrrNode *node)
+{
+    OrrTime since_ns = MAX(node->role.promoted_at, node->context.boot_ns);
+
+    return !orr_epoch_vote_coordinator.may_hand_over(node) &&
+           node->now.mono_ns - since_ns < 2 * node->config.settings.node_timeout_ns;
+}
+
+/* An open move of keys is no obstacle, because only its commit changes the map. Its other end
+ * may be a node that serves only in a log. */
+OrrFoundingObstacle
+orr_founding_own_obstacle(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+
+    if (self->phase == ORR_PHASE_LOG || node->now.mono_ns < self->log_seen_until) {
+        return ORR_FOUNDING_LOG_EXISTS;
+    }
+    if (orr_raft_status(self->log.raft).disk == 0) {
+        return ORR_FOUNDING_DISK;
+    }
+    if (self->phase == ORR_PHASE_AGREED || node->role.forgotten) { /* ONE_AT_A_TIME */
+        return ORR_FOUNDING_BUSY;
+    }
+    if (!self->saved.needs_log &&
+        (node->role.claim.pending || awaits_electors(node) ||
+         node->proposals.undecided->len > 0 || node->transit.holds != NULL ||
+         node->slots.heritage_version != 0 || has_busy_plan(node))) {
+        return ORR_FOUNDING_BUSY;
+    }
+    return ORR_FOUNDING_READY;
+}
+
+static bool
+answers(const OrrNode *node, const OrrMember *member)
+{
+    return member == orr_node_self(node) ||
+           (member != NULL && member->probe.answered != 0 && orr_member_answers(member));
+}
+
+/* A switch does not wait for seeds, because its primaries know the members, unless they are
+ * wiped. An operator who forgets a seed says that it is gone. */
+static const OrrAddress *
+find_silent_seed(const OrrNode *node)
+{
+    bool may_be_new = node->consensus->saved.needs_log || node->meets.lacks_seed;
+
+    for (size_t i = 0; i < node->config.seed_count && may_be_new; i++) {
+        const OrrAddress *seed = &node->config.seeds[i];
+
+        if (orr_address_compare(seed, &node->config.address) != 0 &&
+            !answers(node, orr_members_find_address(node->context.members, seed)) &&
+            !orr_node_has_member_at(node, seed, ORR_MEMBER_FORGOTTEN)) {
+            return seed;
+        }
+    }
+    return NULL;
+}
+
+/* A seed that is silent may have a log. After FORGET-LOST, seeds and owners may be gone. */
+static OrrFoundingObstacle
+find_gap(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    if (node->consensus->saved.left_log != 0) {
+        return ORR_FOUNDING_READY;
+    }
+    if (node->consensus->commit.has_others && members->count == 1) {
+        return ORR_FOUNDING_MEMBERS_UNKNOWN;
+    }
+    if (find_silent_seed(node) != NULL) {
+        return ORR_FOUNDING_SEED_SILENT;
+    }
+    if (orr_slotmap_uncovered(node->context.slotmap) > 0) {
+        return ORR_FOUNDING_FREE_SLOTS;
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        if (members->shards[i]->slot_count > 0 && members->shards[i]->epoch == 0) {
+            return ORR_FOUNDING_FREE_SLOTS;
+        }
+    }
+    return ORR_FOUNDING_READY;
+}
+
+static OrrFoundingObstacle
+find_absent_member(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (orr_member_counts(member) && !answers(node, member)) {
+            return ORR_FOUNDING_MEMBER_SILENT;
+        }
+        if (orr_member_counts(member) && !orr_member_can(member, ORR_CAN_RAFT)) {
+            return ORR_FOUNDING_MEMBER_UNWILLING;
+        }
+    }
+    return ORR_FOUNDING_READY;
+}
+
+OrrFoundingObstacle
+orr_founding_obstacle(const OrrNode *node)
+{
+    OrrFoundingObstacle obstacle = orr_founding_own_obstacle(node);
+
+    obstacle = obstacle != ORR_FOUNDING_READY ? obstacle : find_gap(node);
+    return obstacle != ORR_FOUNDING_READY ? obstacle : find_absent_member(node);
+}
+
+/* The first primary with slots, because the founder becomes a voter; or else the first member.
+ */
+static bool
+is_founder(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    const OrrMember *first = NULL;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (!orr_member_counts(member)) {
+            continue;
+        }
+        if (orr_member_is_primary(member) && member->shard->slot_count > 0) {
+            return member == members->self;
+        }
+        first = first != NULL ? first : member;
+    }
+    return first == members->self;
+}
+
+/* This node has never had a log, so it may replace a lost one. The survivors get time to tell
+ * of their log, also after a restart. */
+static bool
+awaits_survivors(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+
+    return node->config.slot_range_count > 0 && self->saved.needs_log &&
+           self->saved.left_log == 0 && self->commit.index == 0 && !orr_node_has_listened(node);
+}
+
+bool
+orr_founding_may_begin(const OrrNode *node)
+{
+    return !awaits_survivors(node) && is_founder(node);
+}
+
+const char *
+orr_founding_wait_reason(const OrrNode *node)
+{
+    static const char *const REASONS[ORR_FOUNDING_OBSTACLES] = {
+        [ORR_FOUNDING_READY] = "the founder of the log, which is the first primary by id",
+        [ORR_FOUNDING_FREE_SLOTS] = "an owner for every slot",
+        [ORR_FOUNDING_SEED_SILENT] = "an answer from every seed",
+        [ORR_FOUNDING_MEMBER_SILENT] = "an answer from every member; forget the dead ones",
+        [ORR_FOUNDING_MEMBER_UNWILLING] = "every member to run with `coordination: raft`",
+        [ORR_FOUNDING_BUSY] = "the end of elections, moves and plans",
+        [ORR_FOUNDING_OTHER_MAP] = "all members to know the same members and slots",
+        [ORR_FOUNDING_DISK] = "a write to the disk",
+        [ORR_FOUNDING_LOG_EXISTS] = "the log that other members have",
+        [ORR_FOUNDING_MEMBERS_UNKNOWN] =
+            "a member of its lost log; if all are gone, add a node",
+        [ORR_FOUNDING_TOO_LARGE] =
+            "a smaller map: a log begins with at most 4000 shards and 1 MiB",
+    };
+    OrrFoundingObstacle obstacle = orr_founding_obstacle(node);
+
+    if (node->consensus->phase == ORR_PHASE_AGREED) {
+        return "the founder to start the log or to abort";
+    }
+    return REASONS[obstacle != ORR_FOUNDING_READY ? obstacle
+                                                  : node->consensus->founding.refusal];
+}
+
+const OrrAddress *
+orr_founding_awaited_seed(const OrrNode *node)
+{
+    return orr_founding_obstacle(node) == ORR_FOUNDING_SEED_SILENT ? find_silent_seed(node)
+                                                                   : NULL;
+}
