@@ -211,6 +211,9 @@ _.yaml_ appended, comes first.
 *--long-absence*
 	hunt: draw runs in which a node misses a series of changes, and returns.
 
+*--founding*
+	hunt: draw runs in which faults and commands come while the cluster forms.
+
 *--reassign*
 	hunt: draw runs in which other shards take a slot from an absent one, or in
 	which a link holds up an entry of the Raft log.

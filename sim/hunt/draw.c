@@ -334,6 +334,10 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
     if (file == NULL) {
         sim_draw_thin_shard(self);
         sim_draw_odd_nodes(self);
+        sim_draw_seeds(self);
+    }
+    if (self->size == SIM_HUNT_FOUNDING) {
+        sim_draw_unformed_cluster(self);
     }
     sim_draw_fleets(self);
     if (!parse(self, NULL)) {

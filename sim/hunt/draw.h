@@ -24,6 +24,7 @@ typedef enum SimHuntSize {
     SIM_HUNT_STALE_DISK, /* A node restarts behind a cut before it has stored a change. */
     SIM_HUNT_REASSIGN,   /* Operators give the slot of an absent shard to other shards. */
     SIM_HUNT_LONG_ABSENCE, /* One node misses a series of changes. */
+    SIM_HUNT_FOUNDING,     /* Faults and commands come while the cluster forms. */
     SIM_HUNT_MUTATE,       /* The timeline of a file gets a few more commands. */
 } SimHuntSize;
 
@@ -73,11 +74,17 @@ void sim_draw_each(SimDraw *self, const SimHuntRow *table,
 /* draw_app.c: draws everything if `sets` names a user's program. False after a message. */
 bool sim_draw_for_app(SimDraw *self, const SimDraft *file, const SimOverrides *sets);
 
+/* draw_founding.c: lets the run begin before the cluster has formed, and adds fleets unless the
+ * draft has some. */
+void sim_draw_unformed_cluster(SimDraw *self);
+
 /* draw_setup.c */
 void sim_draw_cluster(SimDraw *self);
 /* Sometimes lets a node behave as release 0.1.0, as in a rolling upgrade, or lets a spare lack
  * the setting of a cluster with Raft. */
 void sim_draw_odd_nodes(SimDraw *self);
+/* Sometimes gives all nodes the same one to three seeds, as most configuration files do. */
+void sim_draw_seeds(SimDraw *self);
 /* Adds fleets unless the draft has some. */
 void sim_draw_fleets(SimDraw *self);
 uint64_t sim_draw_traits_of(const SimScenario *scenario);

@@ -132,6 +132,23 @@ sim_draw_odd_nodes(SimDraw *self)
     }
 }
 
+void
+sim_draw_seeds(SimDraw *self)
+{
+    SimTemplates *templates = &self->templates;
+    OrrRng rng = templates->rng; /* The rest of the run does not depend on this choice. */
+
+    templates->rng =
+        orr_rng_stream(orr_rng_next(&templates->rng), orr_bytes_of_string("seeds"));
+    if (sim_templates_chance(templates, 35)) {
+        g_autofree char *seeds =
+            sim_templates_expand(templates, "{any-node}{|| {any-node}| {any-node} {any-node}}");
+
+        set_key(self, "cluster.seeds", "%s", seeds);
+    }
+    templates->rng = rng;
+}
+
 static void
 add_fleet(SimDraw *self, const char *name, const char *clauses)
 {

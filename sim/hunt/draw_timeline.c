@@ -246,8 +246,8 @@ draw_trigger(Timeline *self, unsigned percent)
     return row == NULL ? NULL : sim_templates_expand(&draw->templates, row->text);
 }
 
-static void
-draw_strike(Timeline *self)
+void
+sim_draw_strike(Timeline *self)
 {
     SimDraw *draw = self->draw;
     g_autofree char *trigger = draw_trigger(self, 15);
@@ -304,7 +304,7 @@ draw_episode(Timeline *self, unsigned begin_ms)
     sim_draw_operations(self, "{1|1|1|2|2|3}", at_ms, lasts_ms);
     g_array_append_val(self->moments, end_ms);
     for (unsigned i = sim_templates_number(templates, "{0|0|1|1|1|2|3}"); i > 0; i--) {
-        draw_strike(self);
+        sim_draw_strike(self);
     }
     if (sim_templates_chance(templates, 60)) {
         sim_draw_command(self, HUNT_DEPOSITION, "{primary}",
@@ -384,7 +384,7 @@ draw_small_episode(Timeline *self, unsigned begin_ms)
     sim_draw_command(self, HUNT_DEPOSITION, "{primary}", end_ms - MIN(early_ms, lasts_ms),
                      sim_draw_between_ms(draw, 100, 400), NULL);
     for (unsigned i = sim_templates_number(templates, "{0|1|1|2|3|4}"); i > 0; i--) {
-        draw_strike(self);
+        sim_draw_strike(self);
     }
     return end_ms;
 }
@@ -415,7 +415,7 @@ draw_readmission(Timeline *self, unsigned begin_ms)
     sim_draw_command(self, HUNT_DEPOSITION, "{primary}", down_ms, lasts_ms, NULL);
     sim_draw_command(self, HUNT_RETURN, "{leaver}", back_ms + 1, 0, NULL);
     for (unsigned i = sim_templates_number(templates, "{0|0|1|2}"); i > 0; i--) {
-        draw_strike(self);
+        sim_draw_strike(self);
     }
     return down_ms + lasts_ms;
 }
@@ -666,6 +666,8 @@ sim_draw_timeline(SimDraw *draw)
         sim_draw_reassignments(&self);
     } else if (draw->size == SIM_HUNT_LONG_ABSENCE && (draw->traits & HUNT_REPLICAS) != 0) {
         sim_draw_long_absence(&self);
+    } else if (draw->size == SIM_HUNT_FOUNDING) {
+        sim_draw_founding(&self);
     } else if (draw->size == SIM_HUNT_MUTATE) {
         sim_draw_mutation(&self);
     } else {

@@ -7,6 +7,7 @@ sim_sources += files(
   'draw_app.c',
   'draw_closing.c',
   'draw_setup.c',
+  'draw_founding.c',
   'draw_long_absence.c',
   'draw_mutation.c',
   'draw_outdated.c',

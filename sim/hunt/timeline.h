@@ -52,6 +52,12 @@ void sim_draw_narrow_operations(Timeline *self);
  * among the moments at which faults strike. */
 void sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms);
 
+/* Adds a fault or a command near one of the moments, or at a trigger. */
+void sim_draw_strike(Timeline *self);
+
+/* draw_founding.c */
+void sim_draw_founding(Timeline *self);
+
 /* draw_long_absence.c: the cluster must have a replica. */
 void sim_draw_long_absence(Timeline *self);
 

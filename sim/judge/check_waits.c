@@ -64,6 +64,18 @@ differ_in_voters(const SimWorld *world)
     return false;
 }
 
+/* A node with `coordination: raft` and a new directory serves only after the switch. */
+static bool
+is_switch_unfinished(const SimWorld *world)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (world->hosts[i].node != NULL && world->hosts[i].node->consensus == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A primary that holds a lease shows that a majority of the voters is there. */
 static bool
 has_majority(SimWorld *world)
@@ -107,6 +119,8 @@ has_cause(const SimHost *host)
 
     return g_strv_contains(LASTING_REASONS, reason) ||
            (g_strv_contains(REASONS_OF_ABSENCE, reason) && is_member_down(host->world)) ||
+           (strcmp(reason, "the cluster has no Raft log yet") == 0 &&
+            is_switch_unfinished(host->world)) ||
            (strcmp(reason, "the shard owns no slots") == 0 && has_lost_slots(host)) ||
            (host->view.role == ORR_ROLE_PRIMARY &&
             orr_slotmap_count(sim_host_slotmap(host), &host->view.shard) == 0 &&
