@@ -440,6 +440,7 @@ boot(LiveHost *host, char **why)
     }
     config.settings.planted = live_planted();
     host->node = orr_node_new(&config);
+    orr_node_listen_for_survivors(host->node);
     host->is_restored = live_restored_detect(host->driver.files);
     if (host->is_restored) {
         orr_node_set_restored(host->node);

@@ -388,6 +388,7 @@ sim_host_boot(SimHost *host)
 
         host->node = orr_node_new(&config);
         orr_node_set_codecs(host->node, &sim_codecs);
+        orr_node_listen_for_survivors(host->node);
         if (host->is_restored) {
             orr_node_set_restored(host->node);
         }

@@ -35,6 +35,11 @@ ORR_API void orr_node_free(OrrNode *node);
  * start until orr_node_is_restored() has returned false. */
 ORR_API void orr_node_set_restored(OrrNode *node);
 ORR_API bool orr_node_is_restored(const OrrNode *node);
+/* Call it before BOOT. A node without files that has a `cluster` and is its own only seed then
+ * waits for two heartbeats, in which the members of an earlier cluster can reach it. Without
+ * the call it serves at once, beside its successor if it has lost its files. Raft always waits.
+ */
+ORR_API void orr_node_listen_for_survivors(OrrNode *node);
 
 /* Optional: loads the memory that the next step will read into the processor's cache. It
  * changes nothing in the node. `frame` is the frame that the step will probably get; if it is

@@ -72,6 +72,12 @@ orr_node_has_other_seeds(const OrrNode *node)
     return false;
 }
 
+void
+orr_node_listen_for_survivors(OrrNode *node)
+{
+    node->meets.listens = true;
+}
+
 bool
 orr_node_has_listened(const OrrNode *node)
 {
@@ -98,8 +104,8 @@ count_round(OrrNode *node)
 static bool
 awaits_survivors(const OrrNode *node)
 {
-    return node->config.seed_count > 0 && !orr_id_is_none(&node->config.cluster) &&
-           !orr_node_has_listened(node);
+    return node->meets.listens && node->config.seed_count > 0 &&
+           !orr_id_is_none(&node->config.cluster) && !orr_node_has_listened(node);
 }
 
 /* A cluster with Raft waits for its seeds when it founds its log. */

@@ -27,6 +27,7 @@ typedef struct OrrMeets {
     /* The node has `slots`, and with this disk it has never heard all its seeds. So it may be
      * wiped, and lack members. Stored. */
     bool lacks_seed;
+    bool listens;             /* The host has called orr_node_listen_for_survivors(). */
     unsigned rounds_listened; /* The node has run for this many heartbeats, up to a limit. */
     OrrTime listened_at;      /* The last of them ended at this time. */
     bool silence_told;        /* that no seed answers */
