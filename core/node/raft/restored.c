@@ -6,6 +6,21 @@
 #include "node/raft/kind.h"
 #include "raft/trust.h"
 
+/* A member that has joined since the copy is not in the map yet. */
+static bool
+has_member_with_more(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (orr_member_counts(members->list[i]) &&
+            members->list[i]->probe.restore.applied > node->consensus->map->index) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 has_entries_of_all(const OrrNode *node)
 {
@@ -16,14 +31,12 @@ has_entries_of_all(const OrrNode *node)
             node->context.members, &g_array_index(map->members, OrrClusterMember, i).id);
 
         if (member != orr_node_self(node) &&
-            (member == NULL || !member->probe.restore.has_answered ||
-             member->probe.restore.applied > map->index)) {
+            (member == NULL || !member->probe.restore.has_answered)) {
             return false;
         }
     }
-    /* A member that has joined since the copy is not in the map yet. */
     return orr_restored_has_heard_all(node) &&
-           (map->members->len > 0 ? node->consensus->greatest_index <= map->index
+           (map->members->len > 0 ? !has_member_with_more(node)
                                   : node->now.mono_ns >= node->consensus->entries_seen_until);
 }
 
