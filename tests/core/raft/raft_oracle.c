@@ -104,8 +104,9 @@ has_all_commits(const Rig *rig, const RaftLog *log)
     return has_entry(log, last, commit_at(rig, last)->term);
 }
 
+/* With `only_trusted` the vote of a restored member does not count. */
 static bool
-would_vote(const Rig *rig, const OrrRaft *candidate, uint64_t disk)
+would_vote(const Rig *rig, const OrrRaft *candidate, uint64_t disk, bool only_trusted)
 {
     const RaftLog *log = &candidate->state.log;
     uint64_t term = orr_raft_log_term(log, log->last);
@@ -114,6 +115,7 @@ would_vote(const Rig *rig, const OrrRaft *candidate, uint64_t disk)
         const OrrRaft *voter = rig->members[i].raft;
 
         if (voter != NULL && voter->state.disk == disk &&
+            (!only_trusted || voter->trust == RAFT_TRUST_FULL) &&
             (voter->state.log_id == candidate->state.log_id || voter->state.log_id == 0)) {
             uint64_t voter_term = orr_raft_log_term(&voter->state.log, voter->state.log.last);
 
@@ -124,23 +126,32 @@ would_vote(const Rig *rig, const OrrRaft *candidate, uint64_t disk)
     return false;
 }
 
+/* A quorum is a majority without restored members, or else all voters (raft/trust.h). */
 static bool
-could_win(const Rig *rig, const OrrRaft *candidate)
+has_quorum(const Rig *rig, const OrrRaft *candidate, bool of_old_voters)
 {
     int lead = 0; /* votes for the candidate less the other votes */
-    int old_lead = 0;
+    size_t voters = 0;
+    size_t votes = 0;
 
     for (size_t i = 0; i < candidate->members.count; i++) {
         const OrrRaftMember *voter = &candidate->members.member[i];
+        uint64_t disk = of_old_voters ? voter->old_disk : voter->disk;
 
-        if (voter->disk != 0) {
-            lead += would_vote(rig, candidate, voter->disk) ? 1 : -1;
-        }
-        if (voter->old_disk != 0) {
-            old_lead += would_vote(rig, candidate, voter->old_disk) ? 1 : -1;
+        if (disk != 0) {
+            lead += would_vote(rig, candidate, disk, true) ? 1 : -1;
+            votes += would_vote(rig, candidate, disk, false);
+            voters++;
         }
     }
-    return lead > 0 && (old_lead > 0 || !candidate->members.joint);
+    return lead > 0 || (voters > 0 && votes == voters);
+}
+
+static bool
+could_win(const Rig *rig, const OrrRaft *candidate)
+{
+    return has_quorum(rig, candidate, false) &&
+           (!candidate->members.joint || has_quorum(rig, candidate, true));
 }
 
 /* The property must also hold for each member that could win an election now. That finds a
