@@ -133,10 +133,9 @@ fuller_mate(const OrrNode *node)
     const OrrMember *fullest = NULL;
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && has_more_data(node, mate) &&
-            (fullest == NULL || mate->offset > fullest->offset)) {
-            fullest = mate;
-        } else if (mate != self && fullest == NULL && may_have_lost_data(node, mate)) {
+        if (mate != self &&
+            (fullest == NULL ? has_more_data(node, mate) || may_have_lost_data(node, mate)
+                             : has_more_data(node, mate) && mate->offset > fullest->offset)) {
             fullest = mate;
         }
     }
@@ -239,6 +238,18 @@ waits_since(const OrrNode *node)
                                           : node->context.boot_ns;
 }
 
+static bool
+has_heard_or_waited(const OrrNode *node, OrrTime now_ns)
+{
+    bool is_alone = orr_node_is_alone(node);
+    bool lacks_others = is_alone && orr_node_is_part_of_more(node);
+
+    return (node->meets.count == 0 && is_alone && !lacks_others) ||
+           (orr_detector_synced(node->detector) && mates_have_spoken(node)) ||
+           (now_ns - waits_since(node) >= node->config.settings.node_timeout_ns &&
+            !lacks_others);
+}
+
 /* A node that has just booted knows only what it knew, or what its configuration says. Before
  * it serves it hears from somebody who knows as much, and from its replicas, or waits for N.
  * It may hear of a fuller replica later than that, together with its first lease. */
@@ -258,14 +269,8 @@ has_compared(OrrNode *node, OrrTime now_ns)
     } else if ((may_be_replaced(node) && orr_node_knows_only_spares(node)) ||
                orr_node_knows_minority(node)) {
         return false;
-    } else if (node->meets.count == 0 && orr_node_is_alone(node) &&
-               !orr_node_is_part_of_more(node)) {
-        node->role.ready = true;
-    } else if (orr_detector_synced(node->detector) && mates_have_spoken(node)) {
-        node->role.ready = true;
-    } else if (now_ns - waits_since(node) >= node->config.settings.node_timeout_ns &&
-               !(orr_node_is_alone(node) && orr_node_is_part_of_more(node))) {
-        node->role.ready = true;
+    } else {
+        node->role.ready = has_heard_or_waited(node, now_ns);
     }
     return node->role.ready;
 }
