@@ -6,6 +6,9 @@
 # Shows: the greater epoch makes the replica copy the empty primary.
 #
 # Must hold: the primary gives way to the old data, whatever its epoch.
+#
+# With `coordination: raft` the result differs: all voters have lost their disks, so the cluster waits for
+# CLUSTER FORGET-LOST, and serves nothing.
 
 scenario: empty primary bumps its epoch
 version: 1
