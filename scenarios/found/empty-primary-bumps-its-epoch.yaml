@@ -7,8 +7,8 @@
 #
 # Must hold: the primary gives way to the old data, whatever its epoch.
 #
-# With `coordination: raft` the result differs: all voters have lost their disks, so the cluster waits for
-# CLUSTER FORGET-LOST, and serves nothing.
+# With `coordination: raft` the result differs: the cut outlasts the wait of the empty seeds, so they
+# found a second log. Shard c is then not served until an operator gives up one of the logs.
 
 scenario: empty primary bumps its epoch
 version: 1
