@@ -15,8 +15,9 @@ bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *re
 /* From now on only a full copy can bring these data and an earlier copy of them into step. The
  * mark is in the lineage, so it is stored, and passed on with the data. */
 void orr_replication_renew_copies(OrrReplication *self);
-/* A provisional primary gives way to a replica with unrelated data, however little that is. */
-void orr_replication_set_provisional(OrrReplication *self, bool provisional);
+/* A provisional primary gives way to a replica with unrelated data, however little that is. One
+ * that no election has chosen does so also if these data are of an earlier epoch. */
+void orr_replication_set_provisional(OrrReplication *self, bool provisional, bool is_elected);
 /* The function gets each record of the stream before the keyspace does, with the context of the
  * sink. */
 void orr_replication_watch(OrrReplication *self, OrrRecordFunc before_apply);

@@ -217,7 +217,7 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     case ORR_KINSHIP_UNRELATED:
         /* a primary that was emptied knows nothing of the histories before */
         return !naive && asker->offset > (self->provisional ? 0 : self->lineage.offset) &&
-                       (self->provisional || self->counters.lost_data ||
+                       (self->ignores_own_epoch || self->counters.lost_data ||
                         !orr_lineage_is_older(asker, &self->lineage))
                    ? VERDICT_BEHIND
                    : VERDICT_COPY;
@@ -233,9 +233,10 @@ orr_replication_renew_copies(OrrReplication *self)
 }
 
 void
-orr_replication_set_provisional(OrrReplication *self, bool provisional)
+orr_replication_set_provisional(OrrReplication *self, bool provisional, bool is_elected)
 {
     self->provisional = provisional;
+    self->ignores_own_epoch = provisional && !is_elected;
 }
 
 bool

@@ -82,6 +82,7 @@ struct OrrReplication {
     OrrReplicationView counters;
     OrrRecordFunc before_apply; /* See orr_replication_watch(). */
     bool provisional;           /* see orr_replication_set_provisional() */
+    bool ignores_own_epoch;     /* The primary is provisional, and was not elected. */
     bool syncs_acks;            /* orr_replication_sync_acks() */
     bool restored;              /* recovery has begun */
     bool broken_off;            /* and ended early */

@@ -160,7 +160,8 @@ static void
 set_provisional(OrrNode *node, OrrTime until)
 {
     node->emptied.provisional_until = until;
-    orr_replication_set_provisional(node->replication, until != 0);
+    orr_replication_set_provisional(node->replication, until != 0,
+                                    orr_node_self(node)->shard->since > 1);
 }
 
 void
