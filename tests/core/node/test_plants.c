@@ -80,6 +80,9 @@ winner_of_twins(uint64_t planted)
     Box *box = made(3, 1, planted);
     int winner;
 
+    /* A new primary without data would give way to any twin that has some. */
+    T_TRUE(g_str_has_prefix(box_command(box, 0, "SET bar 0"), "+OK"));
+    box_run(box, N);
     for (size_t i = 1; i < box->count; i++) {
         box_cut(box, 0, i, true);
     }
