@@ -309,9 +309,6 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
     if (member != NULL) {
         return member;
     }
-    if (orr_node_defers_newcomer(node, message)) {
-        return NULL;
-    }
     /* A new node would take this one for its cluster, and its answers would end the ban. */
     if (node->role.forgotten && (introduces || message->type == ORR_MESSAGE_PING) &&
         (message->pulse.flags & ORR_PULSE_BLANK) != 0 &&

@@ -4,13 +4,13 @@
 #
 # Shows: n3 takes the answer of the empty seed for the whole cluster, and serves beside n6.
 #
-# Must hold: the seed answers no empty node before the survivors have had time to reach it.
+# Must hold: n3 waits until the survivors have had time to reach it or the seed.
 
 scenario: empty node hears only the empty seed
 version: 1
 source: a trial on real nodes
 shows: n3 takes the answer of the empty seed for the whole cluster, and serves beside n6
-holds: the seed answers no empty node before the survivors have had time to reach it
+holds: n3 waits until the survivors have had time to reach it or the seed
 seed: 1
 run: 8s
 cluster:

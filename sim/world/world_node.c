@@ -388,7 +388,10 @@ sim_host_boot(SimHost *host)
 
         host->node = orr_node_new(&config);
         orr_node_set_codecs(host->node, &sim_codecs);
-        orr_node_listen_for_survivors(host->node);
+        /* No earlier cluster exists while the cluster forms before time 0. */
+        if (!world->scenario->formed || world->formed) {
+            orr_node_listen_for_survivors(host->node);
+        }
         if (host->is_restored) {
             orr_node_set_restored(host->node);
         }

@@ -35,10 +35,10 @@ ORR_API void orr_node_free(OrrNode *node);
  * start until orr_node_is_restored() has returned false. */
 ORR_API void orr_node_set_restored(OrrNode *node);
 ORR_API bool orr_node_is_restored(const OrrNode *node);
-/* Call it before BOOT. A node without files that has a `cluster` and is its own only seed then
- * waits for two heartbeats, in which the members of an earlier cluster can reach it. Without
- * the call it serves at once, beside its successor if it has lost its files. Raft always waits.
- */
+/* Call it before BOOT. A node without files that has a `cluster` and seeds then waits for two
+ * heartbeats after the seeds have answered, unless a member with data has. The members of an
+ * earlier cluster can reach it meanwhile. Without the call, seeds that have all lost their
+ * files may serve beside their successors. */
 ORR_API void orr_node_listen_for_survivors(OrrNode *node);
 
 /* Optional: loads the memory that the next step will read into the processor's cache. It

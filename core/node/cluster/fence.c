@@ -482,9 +482,11 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         return *awaited != NULL ? "another replica may have newer data"
                                 : orr_election_wait_reason(node->election);
     }
-    if (orr_node_awaits_seeds(node) && orr_node_has_other_seeds(node) &&
-        node->role.fence == ORR_FENCE_BOOTING && fuller_mate(node) == NULL) {
-        return "its directory is new, and a seed has not answered";
+    if (orr_node_awaits_seeds(node) && node->role.fence == ORR_FENCE_BOOTING &&
+        fuller_mate(node) == NULL) {
+        return orr_node_lacks_seed_answer(node)
+                   ? "its directory is new, and a seed has not answered"
+                   : "its directory is new, and former members may still reach it";
     }
     if (orr_new_disk_awaited(node) != NULL) {
         *awaited = orr_new_disk_awaited(node);

@@ -12,6 +12,7 @@ orr_node_meets_reset(OrrNode *node, OrrEffects *out)
     node->meets.alone_at = 0;
     node->meets.settled = false;
     node->meets.knows_cluster = true; /* After CLUSTER RESET a node looks for no seeds. */
+    node->meets.listens = false;
 }
 
 void
@@ -98,9 +99,17 @@ count_round(OrrNode *node)
     }
 }
 
-/* A node that is its own only seed can ask nobody. The members of an earlier cluster have it as
- * a seed, too, and probe it in each heartbeat. Without `cluster` it would be foreign to them.
- */
+static void
+listen_again(OrrNode *node)
+{
+    if (node->meets.listens) {
+        node->meets.rounds_listened = 0;
+        node->meets.listened_at = node->now.mono_ns;
+    }
+}
+
+/* All seeds may have lost their disks. The other members of their cluster still probe them.
+ * A node without `cluster` would be foreign to those. */
 static bool
 awaits_survivors(const OrrNode *node)
 {
@@ -108,14 +117,19 @@ awaits_survivors(const OrrNode *node)
            !orr_id_is_none(&node->config.cluster) && !orr_node_has_listened(node);
 }
 
+bool
+orr_node_lacks_seed_answer(const OrrNode *node)
+{
+    return !node->meets.knows_cluster && orr_node_has_other_seeds(node);
+}
+
 /* A cluster with Raft waits for its seeds when it founds its log. */
 bool
 orr_node_awaits_seeds(const OrrNode *node)
 {
-    return !node->meets.knows_cluster && node->saved.voters == 0 && node->consensus == NULL &&
-           node->role.served_epoch == 0 &&
+    return node->saved.voters == 0 && node->consensus == NULL && node->role.served_epoch == 0 &&
            (node->config.slot_range_count > 0 || node->config.role == ORR_ROLE_REPLICA) &&
-           (orr_node_has_other_seeds(node) || awaits_survivors(node));
+           (orr_node_lacks_seed_answer(node) || awaits_survivors(node));
 }
 
 static bool
@@ -165,12 +179,15 @@ find_silent_seed(const OrrNode *node)
     return NULL;
 }
 
+/* The seed may have just started, and the survivors may know no other address. */
 static void
 mark_seed(OrrNode *node, const OrrAddress *address)
 {
     for (size_t i = 0; i < MIN(node->config.seed_count, ORR_MEETS_MAX); i++) {
-        if (orr_address_compare(&node->config.seeds[i], address) == 0) {
+        if ((node->meets.seeds_heard >> i & 1u) == 0 &&
+            orr_address_compare(&node->config.seeds[i], address) == 0) {
             node->meets.seeds_heard |= UINT64_C(1) << i;
+            listen_again(node);
         }
     }
 }
@@ -194,6 +211,15 @@ orr_node_note_echo(OrrNode *node, const OrrMessage *message)
     }
 }
 
+static void
+mark_sender(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
+{
+    mark_seed(node, from);
+    if (message->type == ORR_MESSAGE_PONG) {
+        mark_asked_seed(node, &message->pulse);
+    }
+}
+
 /* An offset of 1 is that of an lww shard without data. */
 static bool
 has_data(const OrrPulse *pulse)
@@ -205,13 +231,6 @@ static bool
 has_past(const OrrPulse *pulse)
 {
     return has_data(pulse) || pulse->current_epoch > 1;
-}
-
-bool
-orr_node_defers_newcomer(const OrrNode *node, const OrrMessage *message)
-{
-    return orr_node_awaits_seeds(node) && !orr_node_has_other_seeds(node) &&
-           orr_message_body(message->type) == ORR_BODY_PULSE && !has_past(&message->pulse);
 }
 
 /* A peer with data or a later epoch has a past, and is heard only when this node has all its
@@ -228,17 +247,14 @@ hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message
     if (has_past(pulse) &&
         (pulse->members_digest != orr_members_digest(node->context.members) ||
          pulse->slots_digest != orr_slotmap_digest(node->context.slotmap))) {
+        listen_again(node);
         return;
     }
-    mark_seed(node, from);
-    if (message->type == ORR_MESSAGE_PONG) {
-        mark_asked_seed(node, pulse);
-    }
-    if (has_data(pulse) || find_silent_seed(node) == NULL ||
-        orr_slotmap_uncovered(node->context.slotmap) == 0) {
-        node->meets.knows_cluster = true;
-        node->context.members->change++;
-    }
+    mark_sender(node, from, message);
+    node->meets.listens &= !has_data(pulse);
+    node->meets.knows_cluster |= has_data(pulse) || find_silent_seed(node) == NULL ||
+                                 orr_slotmap_uncovered(node->context.slotmap) == 0;
+    node->context.members->change += !orr_node_awaits_seeds(node);
 }
 
 void
@@ -249,6 +265,8 @@ orr_node_note_answer(OrrNode *node, const OrrAddress *from, const OrrMessage *me
     }
     if (orr_node_awaits_seeds(node)) {
         hear_of_cluster(node, from, message);
+    } else if (node->consensus != NULL) {
+        mark_sender(node, from, message);
     }
 }
 

@@ -23,11 +23,12 @@ typedef struct OrrMeets {
     bool settled;        /* it came to a cluster that was there before */
     bool seed_has_answered;
     uint64_t seeds_heard; /* A bit is set for each seed that has told what it knows. */
-    bool knows_cluster;   /* The wait of orr_node_awaits_seeds() is over. */
+    bool knows_cluster;   /* The seeds or a member with data have told what they know. */
     /* The node has `slots`, and with this disk it has never heard all its seeds. So it may be
      * wiped, and lack members. Stored. */
     bool lacks_seed;
-    bool listens;             /* The host has called orr_node_listen_for_survivors(). */
+    /* The host has called orr_node_listen_for_survivors(), and none with data has spoken. */
+    bool listens;
     unsigned rounds_listened; /* The node has run for this many heartbeats, up to a limit. */
     OrrTime listened_at;      /* The last of them ended at this time. */
     bool silence_told;        /* that no seed answers */
@@ -56,9 +57,8 @@ bool orr_node_has_listened(const OrrNode *node);
 /* True while a node with an empty directory must not serve or stand. It may have lost its disk,
  * and a silent seed may belong to a cluster that serves without it. */
 bool orr_node_awaits_seeds(const OrrNode *node);
-/* True if this node is the only seed, and must not answer the sender yet. The sender may be
- * empty, too, and would take the answer for all that there is to know. */
-bool orr_node_defers_newcomer(const OrrNode *node, const OrrMessage *message);
+/* True if that wait is for a seed. Otherwise it is for the survivors of an earlier cluster. */
+bool orr_node_lacks_seed_answer(const OrrNode *node);
 /* True if no seed has answered, and each known peer is in another shard without slots. Such
  * peers may be new nodes that know nothing of this node's cluster. */
 bool orr_node_knows_only_spares(const OrrNode *node);
