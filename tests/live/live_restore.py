@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""A real node notices that its directory is a copy, and waits for the node with the newer data.
+"""Real nodes whose directories are copies, or are empty, wait for the node with the newer data.
 
     live_restore.py ORRERYD         about 15 s
 """
 import os
 import shutil
+import signal
 import sys
 import tempfile
 from pathlib import Path
@@ -70,10 +71,32 @@ def restore(coordination):
         check(wait_for(lambda: serves(second, b"new"), PATIENCE), "an operator can remove it")
 
 
+def wipe_all_seeds():
+    nodes = first, second, survivor = nodes_with_seeds(ORRERYD, WORK, "wiped", 2, 3, [])
+    for node in nodes:
+        node.words.pop()  # The survivor is no seed.
+        node.start()
+    check(wait_for(lambda: are_linked(nodes, 1) and ask(first.port, "SET", "{b}", "old") == b"OK", PATIENCE) and
+          wait_for(lambda: ask(survivor.port, "KEYS", "*"), PATIENCE), "the replica has the key")
+    survivor.process.send_signal(signal.SIGSTOP)
+    kill(first, second)
+    for node in first, second:
+        shutil.rmtree(node.directory)
+        node.node_timeout = "600s"  # The wait must outlast a busy machine.
+        node.start()
+    check(wait_for(lambda: b"former members may still reach it" in ask(first.port, "INFO", "replication"), PATIENCE) and
+          first.ask("SET", "{b}", "new").startswith("-"), "the empty seeds have met, and refuse writes")
+    survivor.process.send_signal(signal.SIGCONT)
+    check(wait_for(lambda: f":{survivor.port}@".encode() in ask(first.port, "CLUSTER", "NODES"), PATIENCE) and
+          first.ask("SET", "{b}", "new").startswith("-") and ask(survivor.port, "KEYS", "*") == [b"{b}"],
+          "the survivor reaches them, and keeps its key")
+
+
 try:
     for kind in "raft", "epoch-vote":
         restore(kind)
         end_children()
+    wipe_all_seeds()
 finally:
     end_children()
     print_logs_of_failure(WORK)
