@@ -42,7 +42,8 @@
  *               majority of the previous voters knows of the change, a majority of the
  *               previous voters is needed in addition to a majority of the present ones
  *               (members_voters.c). For another N a candidate needs half of the votes that
- * there were before, because a second removal may follow at once.
+ *               there were before, because a second removal may follow at once. A node that has
+ *               started or joined less than N ago takes every removal for such a recent one.
  *
  * Accord: agreement on slots. A lease is for a shard and does not name its slots. But slots
  * move between shards, and a replica that is elected by voters that have not heard of a move
