@@ -18,12 +18,14 @@ orr_epoch_vote_primary_failed(const OrrMembers *members, const OrrShard *shard)
 }
 
 /* A process that came back less than N ago does not know all that it granted before. That the
- * primary it knows of is dead is no excuse: it may have granted a lease to a later one. */
+ * primary it knows of is dead is no excuse: it may have granted a lease to a later one. A new
+ * voter does not know the grants of the voters that it replaces. */
 static bool
 has_just_booted(const OrrContext *context, OrrTime now_ns)
 {
     return (context->rebooted || context->may_be_wiped) &&
-           now_ns - context->boot_ns < context->lease_length.longest_ns &&
+           now_ns - MAX(context->boot_ns, context->joined_ns) <
+               context->lease_length.longest_ns &&
            !ORR_NAIVE(context->settings, NO_LEASE);
 }
 

@@ -98,6 +98,7 @@ typedef struct OrrContext {
     /* Leases that still stand may come from this many voters, removed ones included. */
     uint32_t voters_peak;
     uint8_t restore_stage; /* It is 0 unless the node's files may be an old copy. */
+    OrrTime joined_ns;     /* `may_be_wiped` was set at this time. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

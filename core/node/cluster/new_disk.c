@@ -21,6 +21,7 @@ orr_new_disk_on_pulse(OrrNode *node, const OrrMember *peer, const OrrPulse *puls
         (pulse->flags & ORR_PULSE_FOUNDING) == 0 && pulse->log.id == 0 &&
         runs_epoch_vote(node)) {
         context->may_be_wiped = true;
+        context->joined_ns = node->now.mono_ns;
         context->is_recovering = true;
     }
 }

@@ -67,6 +67,8 @@ follow_voters_peak(OrrNode *node)
 
     if (count < state->elector_count) {
         state->peak_until = node->now.mono_ns + context->lease_length.longest_ns;
+    } else { /* A new voter does not know the grants of a removed one. */
+        context->voters_peak += count - state->elector_count;
     }
     state->elector_count = count;
     count = MAX(count, orr_members_voters(context->members) + count_undated_voters(node));
