@@ -394,6 +394,15 @@ propose(OrrCommandContext *context, const GArray *claims)
     }
 }
 
+/* A new process presumes that all voters answer, and its disk may lack their last claims. */
+static bool
+presumes_majority(const OrrNode *node)
+{
+    return node->context.rebooted && !orr_node_is_alone(node) &&
+           !orr_detector_synced(node->detector) &&
+           node->now.mono_ns - node->context.boot_ns < node->config.settings.node_timeout_ns;
+}
+
 /* True if the command is refused, or waits. The majority may have given the slots to others,
  * and a claim of this node would take them back, with old keys, when the cut heals. */
 static bool
@@ -414,12 +423,15 @@ may_have_old_map(OrrCommandContext *context, const GArray *claims)
         return true;
     }
     if (orr_node_leads(node) || !orr_node_is_primary(node) ||
-        !gives_up_own_slots(node, claims)) {
+        !(gives_up_own_slots(node, claims) || presumes_majority(node))) {
         return false;
     }
     if (!orr_client_park(node, client)) {
         orr_reply_error(context->reply,
-                        "TRYAGAIN This node does not serve, so it may have lost the slots");
+                        gives_up_own_slots(node, claims)
+                            ? "TRYAGAIN This node does not serve, so it may have lost the slots"
+                            : "TRYAGAIN This node has restarted, and has yet to compare its "
+                              "slot map with another one");
     }
     return true;
 }
