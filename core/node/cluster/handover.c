@@ -61,6 +61,14 @@ stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
     (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
 }
 
+bool
+orr_node_has_recent_data(const OrrNode *node)
+{
+    return node->context.data_epoch >= orr_node_self(node)->shard->since &&
+           (orr_fitness_of_self(&node->context) == ORR_STANDING_YES ||
+            node->now.mono_ns < node->role.recent_until);
+}
+
 /* An empty primary offers its shard to any replica with data. The data of a replica that has
  * not been in sync lately may be of any age, so it waits for a silent mate, too. */
 const OrrMember *
@@ -68,9 +76,7 @@ orr_node_defers_to(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
 
-    if (node->context.offset == 0 ? node->emptied.held == 0
-                                  : orr_fitness_of_self(&node->context) == ORR_STANDING_YES &&
-                                        node->context.data_epoch >= self->shard->since) {
+    if (node->context.offset == 0 ? node->emptied.held == 0 : orr_node_has_recent_data(node)) {
         return NULL;
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {

@@ -85,6 +85,19 @@ sync_before_takeover(OrrNode *node, const OrrMember *primary, OrrEffects *out)
     }
 }
 
+/* A wiped primary returns with a new id. If that is the smaller one, it wins the tie with its
+ * old id, and the replication takes it for a primary with another history. */
+static void
+note_recent_data(OrrNode *node)
+{
+    if (orr_node_self(node)->shard->epoch != node->role.followed.epoch) {
+        node->role.recent_until = 0;
+    } else if (node->context.in_sync_ns >= 0 && orr_node_has_recent_data(node)) {
+        node->role.recent_until =
+            node->context.in_sync_ns + orr_replica_validity_ns(&node->config.settings);
+    }
+}
+
 /* Follows the shard's record: the only place where the role changes. */
 void
 orr_node_update_role(OrrNode *node, OrrEffects *out)
@@ -112,6 +125,7 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     if (shard->epoch != node->role.followed.epoch ||
         !orr_id_equal(&shard->primary, &node->role.followed.primary)) {
         node->role.handover.waiting = false; /* whoever agreed to go has gone */
+        note_recent_data(node);
         orr_node_save_identity(node, out);
     }
     node->role.followed.epoch = shard->epoch;

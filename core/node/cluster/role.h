@@ -49,6 +49,9 @@ typedef struct OrrRoleState {
     bool strays;            /* and then drops keys of slots that it has lost */
     bool behind;            /* its data was lost; behind_replica has more */
     OrrUnknownMoves unknown_moves; /* It lasts until a search begins: move_missed.c */
+    /* A new node has claimed the epoch of the primary that this replica was in sync with. Its
+     * data count as recent until this time. */
+    OrrTime recent_until;
     /* A replica that is in sync after this time knows of its primary's search. */
     OrrTime search_known_at;
     bool promoted;          /* since its boot it has won an epoch */
@@ -140,6 +143,8 @@ void orr_node_forget_role(OrrNode *node, OrrEffects *out);
 /* For apply.c: the map names this node as the primary of a new epoch. `unfollowed`: it replaces
  * a primary whose data it has never followed. */
 void orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out);
+/* True if this replica has been in sync with a primary of its shard's epoch lately. */
+bool orr_node_has_recent_data(const OrrNode *node);
 void orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                           OrrEffects *out);
 /* A replica's administrator wants it to be primary. ORR_OK or ORR_REFUSED. */
