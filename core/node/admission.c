@@ -150,6 +150,7 @@ admit_foreign(OrrNode *node, const OrrAddress *from, const OrrMessage *message, 
     order = is_invited(node, from, message) ? compare_clusters(node, message) : 0;
     if (order == 0 || (order < 0 && node->role.forgotten)) {
         refuse(node, from, message, ORR_REFUSAL_FOREIGN_CLUSTER, "foreign cluster", out);
+        orr_node_note_foreign_probe(node, message, out);
         return false;
     }
     if (order < 0 && refuses_same_slots(node, from, message, out)) {

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Real nodes whose directories are copies, or are empty, wait for the node with the newer data.
 
-    live_restore.py ORRERYD         about 15 s
+    live_restore.py ORRERYD         about 30 s
 """
 import os
 import shutil
@@ -12,7 +12,7 @@ from pathlib import Path
 
 from rigs.checks import check, finish
 from rigs.live_cluster import ask, is_primary
-from rigs.live_nodes import end_children, wait_for
+from rigs.live_nodes import Node, end_children, wait_for
 from rigs.raft_cluster import PATIENCE, are_linked, info, kill, nodes_with_seeds, print_logs_of_failure
 
 ORRERYD = os.path.abspath(sys.argv[1])
@@ -92,9 +92,33 @@ def wipe_all_seeds():
           "the survivor reaches them, and keeps its key")
 
 
+def wipe_node_without_cluster(coordination):
+    first, second = (Node(ORRERYD, WORK, f"unnamed-{coordination}{i}", ["--coordination", coordination], node_timeout="2s") for i in range(2))
+    first.words += ["--slots", "0-16383"]
+    first.start()
+    second.start()
+    check(wait_for(lambda: ask(first.port, "SET", "key", "old") == b"OK" and
+                   ask(second.port, "CLUSTER", "MEET", "127.0.0.1", str(first.port), str(first.bus)) == b"OK", PATIENCE) and
+          wait_for(lambda: "MOVED" in second.ask("GET", "key"), PATIENCE),
+          "two nodes without `cluster` have met")
+    kill(first)
+    shutil.rmtree(first.directory)
+    first.node_timeout = "600s"
+    first.start()
+    check(wait_for(lambda: b"another cluster has a member at its address" in ask(first.port, "INFO", "replication"), PATIENCE) and
+          first.ask("SET", "key", "new").startswith("-"), "the wiped one refuses writes once the other has reached it")
+    kill(first)
+    shutil.rmtree(first.directory)
+    first.words += ["--cluster", "other"]
+    first.node_timeout = "2s"
+    first.start()
+    check(wait_for(lambda: ask(first.port, "SET", "key", "new") == b"OK", PATIENCE), "it serves with a `cluster` of its own")
+
+
 try:
     for kind in "raft", "epoch-vote":
         restore(kind)
+        wipe_node_without_cluster(kind)
         end_children()
     wipe_all_seeds()
 finally:

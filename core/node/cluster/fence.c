@@ -261,6 +261,9 @@ has_compared(OrrNode *node, OrrTime now_ns)
         node->role.ready = false;
         return false; /* it will say so itself, and be handed the shard */
     }
+    if (orr_node_has_foreign_address(node)) {
+        return false;
+    }
     if (node->role.ready) {
         return !orr_node_awaits_seeds(node); /* A hand-over makes a node ready, too. */
     }
@@ -462,6 +465,9 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
     *awaited = NULL;
     if (node->role.forgotten) {
         return orr_fence_name(ORR_FENCE_FORGOTTEN);
+    }
+    if (orr_node_has_foreign_address(node)) {
+        return "its directory is new, and another cluster has a member at its address";
     }
     if (orr_restored_awaited(node) != NULL) {
         *awaited = orr_restored_awaited(node);

@@ -13,6 +13,7 @@ orr_node_meets_reset(OrrNode *node, OrrEffects *out)
     node->meets.settled = false;
     node->meets.knows_cluster = true; /* After CLUSTER RESET a node looks for no seeds. */
     node->meets.listens = false;
+    node->meets.former_cluster = ORR_ID_NONE;
 }
 
 void
@@ -115,6 +116,29 @@ awaits_survivors(const OrrNode *node)
 {
     return node->meets.listens && node->config.seed_count > 0 &&
            !orr_id_is_none(&node->config.cluster) && !orr_node_has_listened(node);
+}
+
+/* Only a node that takes this address for a member's sends a PING to it. */
+void
+orr_node_note_foreign_probe(OrrNode *node, const OrrMessage *message, OrrEffects *out)
+{
+    if (node->meets.listens && !node->context.rebooted && !orr_node_has_listened(node) &&
+        orr_id_is_none(&node->config.cluster) && node->config.slot_range_count > 0 &&
+        message->type == ORR_MESSAGE_PING && !orr_node_has_foreign_address(node) &&
+        (message->pulse.flags & (ORR_PULSE_BLANK | ORR_PULSE_FOUNDING)) == 0) {
+        node->meets.former_cluster = message->cluster;
+        node->context.members->change++;
+        orr_node_warn(
+            node, "a cluster has a member at this address: remove `slots`, or set `cluster`",
+            out);
+    }
+}
+
+bool
+orr_node_has_foreign_address(const OrrNode *node)
+{
+    return !orr_id_is_none(&node->meets.former_cluster) &&
+           !orr_id_equal(&node->meets.former_cluster, &node->sender.cluster);
 }
 
 bool

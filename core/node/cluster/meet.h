@@ -29,6 +29,7 @@ typedef struct OrrMeets {
     bool lacks_seed;
     /* The host has called orr_node_listen_for_survivors(), and none with data has spoken. */
     bool listens;
+    OrrId former_cluster; /* It has probed this address while the new node listened; or none. */
     unsigned rounds_listened; /* The node has run for this many heartbeats, up to a limit. */
     OrrTime listened_at;      /* The last of them ended at this time. */
     bool silence_told;        /* that no seed answers */
@@ -57,6 +58,11 @@ bool orr_node_has_listened(const OrrNode *node);
 /* True while a node with an empty directory must not serve or stand. It may have lost its disk,
  * and a silent seed may belong to a cluster that serves without it. */
 bool orr_node_awaits_seeds(const OrrNode *node);
+/* Call it when the node refuses a frame of another cluster. */
+void orr_node_note_foreign_probe(OrrNode *node, const OrrMessage *message, OrrEffects *out);
+/* True if this new node has `slots` but no `cluster`, and another cluster takes its address for
+ * a member's. It is probably that member without its disk, and must not serve. */
+bool orr_node_has_foreign_address(const OrrNode *node);
 /* True if that wait is for a seed. Otherwise it is for the survivors of an earlier cluster. */
 bool orr_node_lacks_seed_answer(const OrrNode *node);
 /* True if no seed has answered, and each known peer is in another shard without slots. Such

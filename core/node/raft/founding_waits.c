@@ -158,7 +158,7 @@ is_founder(const OrrNode *node)
 /* This node has never had a log, so it may replace a lost one. The survivors get time to tell
  * of their log, also after a restart. */
 static bool
-awaits_survivors(const OrrNode *node)
+may_have_lost_log(const OrrNode *node)
 {
     const OrrConsensus *self = node->consensus;
 
@@ -169,7 +169,7 @@ awaits_survivors(const OrrNode *node)
 bool
 orr_founding_may_begin(const OrrNode *node)
 {
-    return !awaits_survivors(node) && is_founder(node);
+    return !may_have_lost_log(node) && !orr_node_has_foreign_address(node) && is_founder(node);
 }
 
 const char *
