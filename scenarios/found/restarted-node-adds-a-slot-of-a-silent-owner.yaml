@@ -23,5 +23,6 @@ timeline:
   - 0s:    isolate n2 for 2s
   - 700ms: power off n1 restart after 0s
   - 1s:    admin n1 CLUSTER ADDSLOTS 10972
+  - 1s:    admin n1 CLUSTER SETSLOT 10973 NODE n1
 always:
   - at most one owner per slot and version

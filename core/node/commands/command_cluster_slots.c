@@ -88,11 +88,20 @@ is_new_and_empty(const OrrNode *node)
     return node->saved.voters == 0 && orr_node_self(node)->shard->slot_count == 0;
 }
 
-/* A seed has answered, and its slot map is on the way. */
+/* A new process presumes that all voters answer, and its disk may lack their last claims. */
+static bool
+presumes_majority(const OrrNode *node)
+{
+    return node->context.rebooted && !orr_imitates(&node->config.settings) &&
+           node->now.mono_ns - node->context.boot_ns < node->config.settings.node_timeout_ns;
+}
+
+/* The slot map of a seed or of a known member is on the way. */
 static bool
 is_learning_owners(const OrrNode *node)
 {
-    return is_new_and_empty(node) && orr_node_has_other_seeds(node) &&
+    return ((is_new_and_empty(node) && orr_node_has_other_seeds(node)) ||
+            presumes_majority(node)) &&
            !orr_node_is_alone(node) && !orr_detector_synced(node->detector);
 }
 
@@ -120,8 +129,8 @@ slot_fits(OrrCommandContext *context, uint32_t slot, bool must_be_owned, Named *
         why =
             must_be_owned ? "ERR Slot %u is already unassigned" : "ERR Slot %u is already busy";
     } else if (!must_be_owned && orr_cluster_may_lack_owners(node)) {
-        why = "TRYAGAIN Slot %u may have an owner: this node is new, and has not heard from "
-              "its seeds";
+        why = "TRYAGAIN Slot %u may have an owner: this node has just started, and has not "
+              "heard from the others";
     } else if (!must_be_owned && !orr_node_is_primary(node)) {
         why = "ERR Slot %u cannot be added at a replica: send the command to its primary";
     } else if ((named->bits[slot / 8] & bit) != 0) {
@@ -394,15 +403,6 @@ propose(OrrCommandContext *context, const GArray *claims)
     }
 }
 
-/* A new process presumes that all voters answer, and its disk may lack their last claims. */
-static bool
-presumes_majority(const OrrNode *node)
-{
-    return node->context.rebooted && !orr_node_is_alone(node) &&
-           !orr_detector_synced(node->detector) &&
-           node->now.mono_ns - node->context.boot_ns < node->config.settings.node_timeout_ns;
-}
-
 /* True if the command is refused, or waits. The majority may have given the slots to others,
  * and a claim of this node would take them back, with old keys, when the cut heals. */
 static bool
@@ -423,15 +423,12 @@ may_have_old_map(OrrCommandContext *context, const GArray *claims)
         return true;
     }
     if (orr_node_leads(node) || !orr_node_is_primary(node) ||
-        !(gives_up_own_slots(node, claims) || presumes_majority(node))) {
+        !gives_up_own_slots(node, claims)) {
         return false;
     }
     if (!orr_client_park(node, client)) {
         orr_reply_error(context->reply,
-                        gives_up_own_slots(node, claims)
-                            ? "TRYAGAIN This node does not serve, so it may have lost the slots"
-                            : "TRYAGAIN This node has restarted, and has yet to compare its "
-                              "slot map with another one");
+                        "TRYAGAIN This node does not serve, so it may have lost the slots");
     }
     return true;
 }

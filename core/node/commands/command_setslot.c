@@ -533,8 +533,9 @@ orr_cluster_setslot(OrrCommandContext *context)
     } else if (orr_node_awaits_accord(node, slot) && !orr_word_is(word, "node")) {
         orr_reply_error(context->reply, "ERR The slot is just changing hands; try again");
     } else if (orr_cluster_may_lack_owners(node) && orr_word_is(word, "node")) {
-        orr_reply_error(context->reply, "TRYAGAIN The slot may have an owner: this node is "
-                                        "new, and has not heard from its seeds");
+        orr_reply_error(context->reply,
+                        "TRYAGAIN The slot may have an owner: this node has just "
+                        "started, and has not heard from the others");
     } else if (orr_word_is(word, "stable") && count_action(context) == 4) {
         close_slot(context, slot);
     } else if (orr_word_is(word, "migrating") && count_action(context) == 5) {
