@@ -186,7 +186,7 @@ why_not_ready(const OrrNodeView *view)
 {
     const char *log_wait =
         view->log_awaits_voter
-            ? "the Raft log has yet to admit this node, or to replace the voter at its address"
+            ? "the Raft log has yet to admit this node, or to replace the voter that it was"
             : NULL;
 
     if (view->reading_files) {

@@ -135,7 +135,7 @@ typedef struct OrrNodeView {
     uint64_t log_term;
     uint64_t log_lag; /* entries that the node knows of, and has not applied */
     bool log_leader;
-    /* The node has no log yet, or its former self with a lost disk is still a voter. */
+    /* No log has the node yet, or its former self with a lost disk may still be a voter. */
     bool log_awaits_voter;
 } OrrNodeView;
 

@@ -95,6 +95,11 @@ orr_new_disk_warn(OrrNode *node, OrrEffects *out)
         return;
     }
     node->meets.awaited_told = awaited->address;
+    if (orr_address_compare(&awaited->address, &node->config.address) == 0) {
+        orr_node_warn(node, "waits for the former voter at its own address: forget that id",
+                      out);
+        return;
+    }
     orr_address_format_ip(&awaited->address, ip);
     g_snprintf(text, sizeof text,
                "waits for the voter %s port %u: start it, or stop and forget it", ip,

@@ -165,7 +165,17 @@ orr_consensus_describe(const OrrNode *node, GString *text)
     }
 }
 
-/* The voter has lost its disk, and this node runs at its address with a new id. */
+/* A node with a new directory has a new id, and may have a new address, too. */
+static bool
+may_be_former_self(const OrrNode *node, const OrrMember *voter)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    return orr_address_compare(&voter->address, &self->address) == 0 ||
+           (!node->context.rebooted && voter->pulse_at == 0 &&
+            (voter->shard == self->shard || !orr_member_answers(voter)));
+}
+
 static bool
 has_former_self_among_voters(const OrrNode *node)
 {
@@ -177,7 +187,7 @@ has_former_self_among_voters(const OrrNode *node)
 
         if (voter != NULL && voter != self &&
             (voters->member[i].disk != 0 || voters->member[i].old_disk != 0) &&
-            orr_address_compare(&voter->address, &self->address) == 0) {
+            may_be_former_self(node, voter)) {
             return true;
         }
     }
@@ -193,8 +203,9 @@ orr_consensus_view(const OrrNode *node, OrrNodeView *view)
 
     view->log_term = status.term;
     view->log_leader = status.role == ORR_RAFT_LEADER;
-    view->log_awaits_voter =
-        has_former_self_among_voters(node) || (self->saved.needs_log && self->map->index == 0);
+    view->log_awaits_voter = has_former_self_among_voters(node) ||
+                             (self->saved.needs_log &&
+                              orr_cluster_map_member(self->map, &node->sender.self) == NULL);
     if (self->map->index > 0) {
         view->log_id = status.log_id;
         view->log_lag = lag_of(node);

@@ -12,7 +12,9 @@
     "for good, see CLUSTER FORGET-LOST"
 #define ERROR_STRANGER                                                                         \
     "ERR A node answers that is not in the Raft log, such as a replacement with an empty "     \
-    "directory. Stop all such nodes and name them, too. Start them empty afterwards"
+    "directory. Stop all such nodes and name them, too; their cluster_raft_waits_for names a " \
+    "JOIN. Keep the directory of one that has keys: it may be the only copy. Start it "        \
+    "afterwards, and send CLUSTER MEET"
 #define ERROR_NOT_JOINED                                                                       \
     "NOQUORUM This node has not joined the Raft log, and hears no majority. Ask another "      \
     "node; if the others are lost for good, see CLUSTER FORGET-LOST"
