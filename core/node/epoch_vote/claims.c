@@ -44,6 +44,19 @@ obey(OrrNode *node, const OrrSlotsRecord *claims, size_t count, unsigned flags, 
     orr_gossip_shout(node->context.gossip, facts, changed, stored);
 }
 
+/* Two nodes that do not hear each other may both share out the slots of a dead one. So each
+ * member has versions of its own for that: every nth, by its place among the n members. */
+static void
+skip_to_own_version(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    do { /* The first epoch is left to a last gift of the dead node. */
+        (void)orr_election_new_epoch(node->election);
+    } while (members->list[(node->context.current_epoch + 1) % members->count] !=
+             members->self);
+}
+
 bool
 orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
@@ -53,7 +66,7 @@ orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     bool outbids = orr_added_outbid_dead(node, claims, count);
 
     if (inherited) {
-        (void)orr_election_new_epoch(node->election); /* skips the version of a last gift */
+        skip_to_own_version(node);
     }
     if (!orr_election_judge_claims(node->election, claims, count,
                                    inherited || outbids ||
