@@ -340,6 +340,43 @@ draw_forgotten_move(Timeline *self)
     draw->settle_ms = change_ms + 6 * draw->timeout_ms;
 }
 
+/* In these runs the operators forget an owner that still has a lease:
+ *
+ *     |--- some nodes cannot reach the owner ---|--- none can ---|
+ *                                                ^ it is forgotten
+ *                                                  ^ ^  ^ others take its slot, restart or join
+ */
+static void
+draw_forgotten_owner(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned cut_ms = 3 * FIRST_MS;
+    unsigned at_ms = cut_ms + sim_draw_between_ms(draw, 100, 200);
+    unsigned end_ms = at_ms + 4 * draw->timeout_ms;
+    unsigned owner = draw->home;
+    unsigned taker = draw->away;
+    const char *name = draw->cluster->nodes[draw->cluster->shards[owner].primary].name;
+
+    set_ends(draw, owner, taker);
+    sim_draw_from(self, sim_hunt_partial_cuts, name, cut_ms, end_ms - cut_ms);
+    if (sim_templates_chance(templates, 80)) {
+        sim_draw_from(self, sim_hunt_isolations,
+                      sim_templates_chance(templates, 70) ? name : "shard {shard}", at_ms,
+                      end_ms - at_ms);
+    }
+    at_ms += sim_draw_between_ms(draw, 0, 15);
+    sim_draw_from(self, sim_hunt_owner_bans, name, at_ms, 0);
+    for (unsigned i = sim_templates_number(templates, "{2|4|6|9}"); i > 0; i--) {
+        at_ms += sim_draw_between_ms(draw, 0, 20);
+        set_ends(draw, owner, taker);
+        sim_draw_from(
+            self, sim_templates_chance(templates, 35) ? sim_hunt_seizures : sim_hunt_after_bans,
+            name, at_ms, 0);
+    }
+    draw->settle_ms = end_ms + 2 * draw->timeout_ms;
+}
+
 /* The choice has a stream of its own, so that it shifts no draw of the other runs. */
 void
 sim_draw_reassignments(Timeline *self)
@@ -355,6 +392,8 @@ sim_draw_reassignments(Timeline *self)
         draw_early_return(self);
     } else if (orr_rng_below(&rng, 4) == 0) {
         (orr_rng_below(&rng, 2) == 0 ? draw_side_change : draw_forgotten_move)(self);
+    } else if (orr_rng_below(&rng, 4) == 0 && (draw->traits & HUNT_LWW) == 0) {
+        draw_forgotten_owner(self); /* An lww member has no lease that could end. */
     } else {
         draw_absence(self);
     }

@@ -152,6 +152,32 @@ const SimHuntRow sim_hunt_cut_ends[] = {
     {0},
 };
 
+const SimHuntRow sim_hunt_partial_cuts[] = {
+    {1,
+     "cut {node} {<->|<->|->} {target} {|{any-node}|{any-node} {any-node}} except {node}  for "
+     "{lasts}",
+     HUNT_SHARDS, 0, 0, NULL},
+    {0},
+};
+
+#define BANS (HUNT_REMOVED | HUNT_GONE | HUNT_FORCED | HUNT_NEEDS_REPAIR)
+
+const SimHuntRow sim_hunt_owner_bans[] = {
+    {1, "forget {node} on {target}", HUNT_SHARDS, 0, BANS, NULL},
+    {0},
+};
+
+const SimHuntRow sim_hunt_after_bans[] = {
+    {4, "kill {{target}|{target}|{any-node}|{replica}}  restart after 0s", 0, 0, 0, NULL},
+    {1, "power off {{target}|{any-node}}  restart after 0s", 0, 0, HUNT_POWER, NULL},
+    {1, "failover {any-member}", HUNT_REPLICAS, 0, 0, NULL},
+    {2, "failover {replica} force", HUNT_REPLICAS, 0, 0, NULL},
+    {2, "forget {any-member} on {target}", HUNT_SHARDS, 0, 0, NULL},
+    {2, "join {spare}", HUNT_SPARES, 0, 0, NULL},
+    {2, "admin {spare} {set-slot} NODE {spare}", HUNT_SPARES, HUNT_RESETS, SEIZES, CLOSE_SLOT},
+    {0},
+};
+
 /* The language cannot name the Raft leader, so these rows cut the links to several nodes. */
 const SimHuntRow sim_hunt_detours[] = {
     {6, "{cut|cut|hold} {node} <-> voters except {node}  for {lasts}", 0, 0, 0, NULL},
