@@ -171,6 +171,7 @@ add_member(OrrMembers *members, OrrTime now_ns, const OrrMemberRecord *record)
     member->state = (OrrMemberState)record->state;
     member->role = (OrrRole)record->role;
     member->ban_until = now_ns + (OrrTime)record->ban_s * ORR_NS_PER_S;
+    member->forgotten_at = now_ns;
     member->probe.probe_again = ORR_NEVER;
     member->returned_at = (shard->expired_bans & orr_ban_bit(&record->id)) != 0 ? now_ns : 0;
     insert_into_list(members, member);
@@ -290,6 +291,7 @@ take_record(OrrMembers *members, OrrTime now_ns, OrrMember *member,
     if (record->state != (uint8_t)member->state) {
         member->state = (OrrMemberState)record->state;
         member->ban_until = now_ns + (OrrTime)record->ban_s * ORR_NS_PER_S;
+        member->forgotten_at = now_ns;
     }
     if (record->state != ORR_MEMBER_FORGOTTEN) {
         if (orr_address_compare(&record->address, &member->address) != 0) {
@@ -415,6 +417,7 @@ orr_members_forget(OrrMembers *members, OrrTime now_ns, OrrMember *member)
     }
     orr_members_set_state(members, member, ORR_MEMBER_FORGOTTEN);
     member->ban_until = now_ns + ban;
+    member->forgotten_at = now_ns;
 }
 
 static bool

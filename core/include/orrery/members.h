@@ -215,6 +215,7 @@ typedef struct OrrMember {
     /* those of OrrContext, from its latest answer */
     bool clock_is_new;
     int64_t clock_stepped_ms;
+    OrrTime forgotten_at; /* FORGOTTEN: this process has known that since then. */
 } OrrMember;
 
 /* The size of the part of an entry that is used while the member is healthy. */

@@ -61,6 +61,19 @@ may_be_rival(const OrrNode *node, const OrrMember *member)
            !is_gone;
 }
 
+/* The voters grant the forgotten member no lease once they have the claim. Until then some may
+ * not have heard of a recent FORGET. */
+static bool
+may_have_last_lease(const OrrNode *node, const OrrMember *forgotten)
+{
+    OrrTime stored_at = orr_vote_state(node)->added_stored_at;
+    OrrTime length_ns = node->context.lease_length.longest_ns;
+
+    stored_at = stored_at != 0 ? stored_at : node->now.mono_ns;
+    return stored_at < forgotten->forgotten_at + 2 * length_ns &&
+           node->now.mono_ns < stored_at + length_ns;
+}
+
 /* A primary that is forgotten behind a cut serves until its lease ends. */
 static bool
 may_serve_forgotten(const OrrNode *node, const OrrMember *member)
@@ -68,7 +81,8 @@ may_serve_forgotten(const OrrNode *node, const OrrMember *member)
     return member->state == ORR_MEMBER_FORGOTTEN && member->probe.refused_since == 0 &&
            orr_id_equal(&member->shard->primary, &member->id) &&
            node->coordinator->decides_alone(node) &&
-           node->context.voters_peak > orr_members_voters(node->context.members);
+           (node->context.voters_peak > orr_members_voters(node->context.members) ||
+            may_have_last_lease(node, member));
 }
 
 static bool

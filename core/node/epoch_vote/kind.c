@@ -24,38 +24,28 @@ static void
 reset(OrrNode *node)
 {
     orr_change_clear(&orr_vote_state(node)->change);
-    orr_vote_state(node)->undated_until = 0;
     orr_primary_reset(node);
     orr_bonds_reset(node);
 }
 
+/* A process that has just started or joined did not see these voters leave. A shard that keeps
+ * its vote is counted already. */
 static uint32_t
-count_forgotten_voters(const OrrMembers *members)
+count_forgotten_voters(const OrrNode *node)
 {
+    const OrrMembers *members = node->context.members;
+    OrrTime since_ns = node->now.mono_ns - node->context.lease_length.longest_ns;
     uint32_t count = 0;
 
     for (size_t i = 0; i < members->count && members->counting < members->count; i++) {
         const OrrMember *member = members->list[i];
 
         count +=
-            !orr_member_counts(member) && (members->settings->voters == ORR_VOTERS_ALL ||
-                                           orr_id_equal(&member->shard->primary, &member->id));
+            !orr_member_counts(member) && member->forgotten_at > since_ns &&
+            (members->settings->voters == ORR_VOTERS_ALL ||
+             (orr_id_equal(&member->shard->primary, &member->id) && !member->shard->seated));
     }
     return count;
-}
-
-/* A process that has just started or joined cannot tell how long ago a voter was forgotten. */
-static uint32_t
-count_undated_voters(OrrNode *node)
-{
-    OrrVoteState *state = orr_vote_state(node);
-
-    if (state->undated_until == 0 && !orr_node_is_alone(node)) {
-        state->undated_until = node->now.mono_ns + node->context.lease_length.longest_ns;
-    }
-    return node->now.mono_ns < state->undated_until
-               ? count_forgotten_voters(node->context.members)
-               : 0;
 }
 
 static void
@@ -71,7 +61,7 @@ follow_voters_peak(OrrNode *node)
         context->voters_peak += count - state->elector_count;
     }
     state->elector_count = count;
-    count = MAX(count, orr_members_voters(context->members) + count_undated_voters(node));
+    count = MAX(count, orr_members_voters(context->members) + count_forgotten_voters(node));
     context->voters_peak =
         node->now.mono_ns < state->peak_until ? MAX(context->voters_peak, count) : count;
 }

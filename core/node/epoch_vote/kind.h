@@ -61,7 +61,6 @@ typedef struct OrrVoteState {
     OrrHeirs heirs;
     uint32_t elector_count;  /* It counts present and previous voters, as of the last step. */
     OrrTime peak_until;      /* OrrContext.voters_peak may fall at this time. */
-    OrrTime undated_until;   /* Until then it includes all forgotten voters; or 0. */
     OrrTime added_until;     /* added.c: the end of the wait for rivals */
     OrrTime added_stored_at; /* A majority of the voters has had the claim since then; or 0. */
     OrrTime skipped_at;      /* added.c: when this primary skipped the epochs of rivals; or 0 */
