@@ -23,8 +23,10 @@ orr_epoch_vote_primary_failed(const OrrMembers *members, const OrrShard *shard)
 static bool
 has_just_booted(const OrrContext *context, OrrTime now_ns)
 {
+    bool replaces_voters = context->voters_peak > orr_members_voters(context->members);
+
     return (context->rebooted || context->may_be_wiped) &&
-           now_ns - MAX(context->boot_ns, context->joined_ns) <
+           now_ns - MAX(context->boot_ns, replaces_voters ? context->joined_ns : 0) <
                context->lease_length.longest_ns &&
            !ORR_NAIVE(context->settings, NO_LEASE);
 }
