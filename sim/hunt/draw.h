@@ -85,6 +85,7 @@ void sim_draw_cluster(SimDraw *self);
 void sim_draw_odd_nodes(SimDraw *self);
 /* Sometimes gives all nodes the same one to three seeds, as most configuration files do. */
 void sim_draw_seeds(SimDraw *self);
+void sim_draw_add_fleet(SimDraw *self, const char *name, const char *clauses);
 /* Adds fleets unless the draft has some. */
 void sim_draw_fleets(SimDraw *self);
 uint64_t sim_draw_traits_of(const SimScenario *scenario);

@@ -36,14 +36,6 @@ static const SimHuntRow fleets[] = {
     {0},
 };
 
-static void
-add_fleet(SimDraw *self, const char *name, const char *clauses)
-{
-    g_autofree char *text = g_strdup_printf("%s: %s", name, clauses);
-
-    sim_draw_append(self, "workload", text);
-}
-
 void
 sim_draw_unformed_cluster(SimDraw *self)
 {
@@ -52,7 +44,7 @@ sim_draw_unformed_cluster(SimDraw *self)
     sim_draft_set(cluster, "formed", "no");
     sim_draft_set(cluster, "early-clients", "yes");
     while (sim_draft_find(self->draft, "workload") == NULL) {
-        sim_draw_each(self, fleets, add_fleet);
+        sim_draw_each(self, fleets, sim_draw_add_fleet);
     }
 }
 

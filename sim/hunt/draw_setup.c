@@ -149,8 +149,8 @@ sim_draw_seeds(SimDraw *self)
     templates->rng = rng;
 }
 
-static void
-add_fleet(SimDraw *self, const char *name, const char *clauses)
+void
+sim_draw_add_fleet(SimDraw *self, const char *name, const char *clauses)
 {
     g_autofree char *text = g_strdup_printf("%s: %s", name, clauses);
 
@@ -163,7 +163,7 @@ sim_draw_fleets(SimDraw *self)
     while (sim_draft_find(self->draft, "workload") == NULL) {
         sim_draw_each(
             self, (self->traits & HUNT_SMALL) != 0 ? sim_hunt_small_fleets : sim_hunt_fleets,
-            add_fleet);
+            sim_draw_add_fleet);
     }
 }
 
