@@ -163,6 +163,29 @@ override(OrrNode *node, const OrrShardRecord *record, OrrEffects *out)
     (void)orr_map_apply(node, &change, out);
 }
 
+static bool
+is_member(const OrrNode *node, const OrrId *id)
+{
+    const OrrMember *member = orr_members_find(node->context.members, id);
+
+    return member != NULL && orr_member_counts(member);
+}
+
+/* Two claims of one epoch that neither claimant settles: both may be dead. Everybody else takes
+ * the same one, so that they agree: that with the longer history, then that of a node that is
+ * not forgotten, then the smaller id. */
+static bool
+is_preferred(const OrrNode *node, const OrrShard *shard, const OrrShardRecord *record)
+{
+    if (record->start_offset != shard->start_offset) {
+        return record->start_offset > shard->start_offset;
+    }
+    if (is_member(node, &record->primary) != is_member(node, &shard->primary)) {
+        return is_member(node, &record->primary);
+    }
+    return orr_id_compare(&record->primary, &shard->primary) < 0;
+}
+
 /* An empty node has started with the configuration of a forgotten primary. Without a Raft log
  * nobody is elected, and no log is founded while the maps differ. So the node gives way. */
 static bool
@@ -170,6 +193,21 @@ replaces_lost_twin(const OrrNode *node, const OrrMember *twin)
 {
     return node->consensus != NULL && twin != NULL && twin->state == ORR_MEMBER_FORGOTTEN &&
            node->context.offset == 0 && node->role.served_epoch == 0;
+}
+
+/* An empty node has started with the configuration of a silent primary, and the others keep to
+ * that one. A replica has the data, and may need the vote of this node to be elected. */
+static bool
+blocks_replica(const OrrNode *node, const OrrShardRecord *record)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    bool has_data = false;
+
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        has_data |= mate->pulse_at != 0 && mate->offset > 1 && orr_member_answers(mate);
+    }
+    return has_data && node->era.kind->streams && node->context.offset == 0 &&
+           node->role.served_epoch == 0 && is_preferred(node, shard, record);
 }
 
 /* Twins: two primaries of one shard in one epoch, after a TAKEOVER or a collision of numbers.
@@ -189,7 +227,8 @@ on_collision(OrrNode *node, const OrrShardRecord *record, bool knows_start, OrrE
     }
     orr_members_note_twin(self->shard, &record->primary);
     node->role.collision_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
-    if (replaces_lost_twin(node, twin)) {
+    if (replaces_lost_twin(node, twin) ||
+        (knows_start && twin != NULL && twin->pulse_at == 0 && blocks_replica(node, record))) {
         node->role.collision_until = 0;
         override(node, record, out);
         return;
@@ -216,29 +255,6 @@ on_collision(OrrNode *node, const OrrShardRecord *record, bool knows_start, OrrE
     } else {
         override(node, record, out);
     }
-}
-
-static bool
-is_member(const OrrNode *node, const OrrId *id)
-{
-    const OrrMember *member = orr_members_find(node->context.members, id);
-
-    return member != NULL && orr_member_counts(member);
-}
-
-/* Two claims of one epoch that neither claimant settles: both may be dead. Everybody else takes
- * the same one, so that they agree: that with the longer history, then that of a node that is
- * not forgotten, then the smaller id. */
-static bool
-is_preferred(const OrrNode *node, const OrrShard *shard, const OrrShardRecord *record)
-{
-    if (record->start_offset != shard->start_offset) {
-        return record->start_offset > shard->start_offset;
-    }
-    if (is_member(node, &record->primary) != is_member(node, &shard->primary)) {
-        return is_member(node, &record->primary);
-    }
-    return orr_id_compare(&record->primary, &shard->primary) < 0;
 }
 
 /* This node has yielded to a twin with more data, and a third node returns its own claim. */
