@@ -23,7 +23,8 @@ orr_node_add_meet(OrrNode *node, const OrrAddress *address, bool explicit_wish)
                     .since = node->now.mono_ns,
                     .again_at = node->now.mono_ns,
                     .until = ORR_NEVER,
-                    .explicit_wish = explicit_wish};
+                    .explicit_wish = explicit_wish,
+                    .is_seed = !explicit_wish};
 
     node->meets.all_met_at = ORR_NOT_MET;
     if (explicit_wish) {
@@ -34,6 +35,7 @@ orr_node_add_meet(OrrNode *node, const OrrAddress *address, bool explicit_wish)
     }
     for (size_t i = 0; i < node->meets.count; i++) {
         if (orr_address_compare(&node->meets.list[i].address, address) == 0) {
+            meet.is_seed |= node->meets.list[i].is_seed;
             node->meets.list[i] = meet;
             return;
         }
@@ -404,7 +406,11 @@ meet_again(OrrNode *node, OrrEffects *out)
                                                            : known->probe.answered != 0);
 
         if (meet.until <= now_ns || (meet.explicit_wish && is_met)) {
-            continue;
+            if (!meet.is_seed) {
+                continue;
+            }
+            meet.explicit_wish = false;
+            meet.until = ORR_NEVER;
         }
         if (meet.again_at <= now_ns && !is_met) {
             OrrTime sent_ns = now_ns - 1 - (OrrTime)i; /* No other probe has this number. */

@@ -14,6 +14,7 @@ typedef struct OrrMeet {
     OrrTime until;
     uint64_t probe;     /* The last MEET had this number, and its answer repeats it. */
     bool explicit_wish; /* an administrator's, not a seed's */
+    bool is_seed;       /* The entry stays when an administrator's wish has ended. */
 } OrrMeet;
 
 typedef struct OrrMeets {
