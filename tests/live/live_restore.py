@@ -6,6 +6,7 @@
 import os
 import shutil
 import signal
+import socket
 import sys
 import tempfile
 from pathlib import Path
@@ -84,12 +85,24 @@ def wipe_all_seeds():
         shutil.rmtree(node.directory)
         node.node_timeout = "600s"  # The wait must outlast a busy machine.
         node.start()
-    check(wait_for(lambda: b"former members may still reach it" in ask(first.port, "INFO", "replication"), PATIENCE) and
-          first.ask("SET", "{b}", "new").startswith("-"), "the empty seeds have met, and refuse writes")
-    survivor.process.send_signal(signal.SIGCONT)
-    check(wait_for(lambda: f":{survivor.port}@".encode() in ask(first.port, "CLUSTER", "NODES"), PATIENCE) and
-          first.ask("SET", "{b}", "new").startswith("-") and ask(survivor.port, "KEYS", "*") == [b"{b}"],
-          "the survivor reaches them, and keeps its key")
+    check(wait_for(lambda: b"former members may still reach it" in ask(first.port, "INFO", "replication"), PATIENCE),
+          "the empty seeds have met, and wait")
+    with socket.create_connection(("127.0.0.1", first.port), PATIENCE) as early:
+        early.sendall(b"SET {b} new\r\n")
+        survivor.process.send_signal(signal.SIGCONT)
+        check(early.recv(100).startswith(b"-") and ask(survivor.port, "KEYS", "*") == [b"{b}"],
+              "they refuse an early write when the survivor has reached them, which keeps its key")
+
+
+def write_at_first_start():
+    nodes = nodes_with_seeds(ORRERYD, WORK, "early", 2, 2, [])
+    for node in nodes:
+        node.node_timeout = "10s"  # The wait is longer than that of other commands.
+        node.start()
+    check(wait_for(lambda: ask(nodes[0].port, "CLUSTER", "NODES").count(b"master") == 2, PATIENCE), "two new nodes have met")
+    with socket.create_connection(("127.0.0.1", nodes[0].port), PATIENCE) as early:
+        early.sendall(b"SET {b} first\r\n")
+        check(early.recv(100) == b"+OK\r\n", "a write waits until they serve")
 
 
 def wipe_node_without_cluster(coordination):
@@ -121,6 +134,7 @@ try:
         wipe_node_without_cluster(kind)
         end_children()
     wipe_all_seeds()
+    write_at_first_start()
 finally:
     end_children()
     print_logs_of_failure(WORK)

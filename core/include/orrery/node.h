@@ -35,7 +35,7 @@ ORR_API void orr_node_free(OrrNode *node);
  * start until orr_node_is_restored() has returned false. */
 ORR_API void orr_node_set_restored(OrrNode *node);
 ORR_API bool orr_node_is_restored(const OrrNode *node);
-/* Call it before BOOT. A node without files that has a `cluster` and seeds then waits for two
+/* Call it before BOOT. A node without files that has a `cluster` and peers then waits for two
  * heartbeats after the seeds have answered, unless a member with data has. The members of an
  * earlier cluster can reach it meanwhile. Without the call, seeds that have all lost their
  * files may serve beside their successors. */

@@ -54,7 +54,8 @@ orr_client_park(OrrNode *node, OrrClient *client)
     if (orr_transaction_is_running(client)) {
         return false; /* EXEC has run the commands before this one. */
     }
-    if (client->park_until == 0) {
+    /* Earlier releases served at once after their first start, so programs expect no error. */
+    if (client->park_until == 0 || orr_node_awaits_only_survivors(node)) {
         client->park_until = node->now.mono_ns + orr_client_park_ns(node);
     }
     if (node->now.mono_ns >= client->park_until) {

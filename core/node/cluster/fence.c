@@ -490,9 +490,9 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
     }
     if (orr_node_awaits_seeds(node) && node->role.fence == ORR_FENCE_BOOTING &&
         fuller_mate(node) == NULL) {
-        return orr_node_lacks_seed_answer(node)
-                   ? "its directory is new, and a seed has not answered"
-                   : "its directory is new, and former members may still reach it";
+        return orr_node_awaits_only_survivors(node)
+                   ? "its directory is new, and former members may still reach it"
+                   : "its directory is new, and a seed has not answered";
     }
     if (orr_new_disk_awaited(node) != NULL) {
         *awaited = orr_new_disk_awaited(node);

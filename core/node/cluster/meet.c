@@ -98,6 +98,8 @@ count_round(OrrNode *node)
         node->now.mono_ns - MAX(meets->listened_at, node->context.boot_ns) >=
             orr_heartbeat_ns(&node->context)) {
         meets->listened_at = node->now.mono_ns;
+        /* A replica may stand when the wait ends. */
+        node->context.members->change += orr_node_awaits_only_survivors(node);
         meets->rounds_listened++;
     }
 }
@@ -112,11 +114,14 @@ listen_again(OrrNode *node)
 }
 
 /* All seeds may have lost their disks. The other members of their cluster still probe them.
- * A node without `cluster` would be foreign to those. */
+ * A node without `cluster` would be foreign to those. One with all slots and no seeds may be a
+ * single server, which programs expect to serve at once. */
 static bool
 awaits_survivors(const OrrNode *node)
 {
-    return node->meets.listens && node->config.seed_count > 0 &&
+    return node->meets.listens &&
+           (node->config.seed_count > 0 ||
+            orr_node_self(node)->shard->slot_count < ORR_SLOT_COUNT) &&
            !orr_id_is_none(&node->config.cluster) && !orr_node_has_listened(node);
 }
 
@@ -143,8 +148,8 @@ orr_node_has_foreign_address(const OrrNode *node)
            !orr_id_equal(&node->meets.former_cluster, &node->sender.cluster);
 }
 
-bool
-orr_node_lacks_seed_answer(const OrrNode *node)
+static bool
+lacks_seed_answer(const OrrNode *node)
 {
     return !node->meets.knows_cluster && orr_node_has_other_seeds(node);
 }
@@ -155,7 +160,13 @@ orr_node_awaits_seeds(const OrrNode *node)
 {
     return node->saved.voters == 0 && node->consensus == NULL && node->role.served_epoch == 0 &&
            (node->config.slot_range_count > 0 || node->config.role == ORR_ROLE_REPLICA) &&
-           (orr_node_lacks_seed_answer(node) || awaits_survivors(node));
+           (lacks_seed_answer(node) || awaits_survivors(node));
+}
+
+bool
+orr_node_awaits_only_survivors(const OrrNode *node)
+{
+    return orr_node_awaits_seeds(node) && !lacks_seed_answer(node);
 }
 
 static bool
@@ -259,6 +270,12 @@ has_past(const OrrPulse *pulse)
     return has_data(pulse) || pulse->current_epoch > 1;
 }
 
+bool
+orr_node_forms_cluster_with(const OrrNode *node, const OrrPulse *pulse)
+{
+    return orr_node_awaits_only_survivors(node) && !has_past(pulse);
+}
+
 /* A peer with data or a later epoch has a past, and is heard only when this node has all its
  * tables. Nodes that wait take no writes. So a peer with data is of the cluster that has
  * served, and knows which seeds have left it.
@@ -338,8 +355,12 @@ orr_node_next_round(const OrrNode *node)
 {
     OrrTime heartbeat = orr_heartbeat_ns(&node->context);
     bool hurry = node->meets.count > 0 && orr_node_is_alone(node);
+    OrrTime round_ends = node->meets.listened_at + heartbeat;
+    OrrTime next = node->now.mono_ns + (hurry ? heartbeat / ALONE_HURRY : heartbeat);
 
-    return node->now.mono_ns + (hurry ? heartbeat / ALONE_HURRY : heartbeat);
+    return orr_node_awaits_only_survivors(node) && round_ends > node->now.mono_ns
+               ? MIN(next, round_ends)
+               : next;
 }
 
 /* Once in a life, when a node timeout has passed and nobody has answered: a wrong address, a

@@ -64,8 +64,10 @@ void orr_node_note_foreign_probe(OrrNode *node, const OrrMessage *message, OrrEf
 /* True if this new node has `slots` but no `cluster`, and another cluster takes its address for
  * a member's. It is probably that member without its disk, and must not serve. */
 bool orr_node_has_foreign_address(const OrrNode *node);
-/* True if that wait is for a seed. Otherwise it is for the survivors of an earlier cluster. */
-bool orr_node_lacks_seed_answer(const OrrNode *node);
+/* True if the seeds have answered, and that wait is for the survivors of an earlier cluster. */
+bool orr_node_awaits_only_survivors(const OrrNode *node);
+/* True during that wait, if the sender has neither data nor a later epoch. */
+bool orr_node_forms_cluster_with(const OrrNode *node, const OrrPulse *pulse);
 /* True if no seed has answered, and each known peer is in another shard without slots. Such
  * peers may be new nodes that know nothing of this node's cluster. */
 bool orr_node_knows_only_spares(const OrrNode *node);

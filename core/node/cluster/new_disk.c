@@ -19,7 +19,7 @@ orr_new_disk_on_pulse(OrrNode *node, const OrrMember *peer, const OrrPulse *puls
     /* A voter stores the number of voters only after its recovery. */
     if (node->saved.voters == 0 && !context->may_be_wiped && peer->pulse_at == 0 &&
         (pulse->flags & ORR_PULSE_FOUNDING) == 0 && pulse->log.id == 0 &&
-        runs_epoch_vote(node)) {
+        runs_epoch_vote(node) && !orr_node_forms_cluster_with(node, pulse)) {
         context->may_be_wiped = true;
         context->joined_ns = node->now.mono_ns;
         context->is_recovering = true;

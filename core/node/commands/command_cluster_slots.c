@@ -442,7 +442,9 @@ change_slots(OrrCommandContext *context, bool pairs, bool add)
         orr_command_reply_arity(context->reply, context->command);
         return;
     }
-    if (add && is_learning_owners(orr_command_node(context)) &&
+    if (add &&
+        (is_learning_owners(orr_command_node(context)) ||
+         orr_node_awaits_only_survivors(orr_command_node(context))) &&
         orr_quiesce_park(orr_command_node(context), orr_command_client(context))) {
         return;
     }
