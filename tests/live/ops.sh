@@ -113,7 +113,8 @@ def systemd():
     env = dict(os.environ, NOTIFY_SOCKET="@" + name[1:], WATCHDOG_USEC="400000")
     os.mkdir(os.path.join(work, "one"))
     child = run(["ops/systemd/7001.yaml", "--dir", os.path.join(work, "one"), "--port", str(port),
-                 "--bind", "127.0.0.1", "--announce-ip", "127.0.0.1", "--metrics-port", "0"], env=env)
+                 "--bind", "127.0.0.1", "--announce-ip", "127.0.0.1", "--metrics-port", "0",
+                 "--seeds", f"127.0.0.1:{port}"], env=env)
 
     def heard(word):
         until = time.time() + 5
@@ -149,7 +150,7 @@ def examples():
         f.write(text.replace("/etc/orrery", folder))
     port, password = free_ports(1), yaml.safe_load(text)["requirepass"]
     run([os.path.join(folder, "7001.yaml"), "--dir", folder, "--port", str(port), "--bind", "127.0.0.1",
-         "--announce-ip", "127.0.0.1", "--metrics-port", "0"])
+         "--announce-ip", "127.0.0.1", "--metrics-port", "0", "--seeds", f"127.0.0.1:{port}"])
     wait_for("the example of systemd does not run with its comments as settings",
              lambda: cli(port, "-a", password, "--no-auth-warning", "ping") == "PONG", 5)
     if "NOAUTH" not in cli(port, "ping"):
