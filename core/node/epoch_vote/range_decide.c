@@ -12,13 +12,24 @@ tell_outcome(OrrNode *node, const OrrId *shard, const OrrId *name, const GArray 
     orr_range_send(node, shard, ORR_MESSAGE_RANGE_OUTCOME, (OrrMove){0}, body, node->out);
 }
 
-/* One slot with the target's claim proves the decision for all. False: the others have yet to
- * follow. */
+/* One slot with the claim of this move proves the decision for all. A later claim of the target
+ * does not: this move may have been called off, and another may have taken some of its slots.
+ */
+static bool
+is_decided(const OrrNode *node, const OrrRangeMove *move)
+{
+    const OrrId *own = orr_range_own_shard(node);
+    uint32_t given = orr_range_count_owned(node, move, &move->shard, move->version);
+
+    return given > orr_range_count_owned(node, move, &move->shard, move->version + 1) ||
+           (given > 0 && orr_range_count_owned(node, move, own, 0) == 0);
+}
+
+/* Returns false while some slots have yet to follow the decision. */
 static bool
 complete_claim(OrrNode *node, OrrRangeMove *move)
 {
-    if (!move->out.given && !move->out.adopted &&
-        orr_range_count_owned(node, move, &move->shard, move->version) > 0) {
+    if (!move->out.given && !move->out.adopted && is_decided(node, move)) {
         move->out.given = true;
         orr_range_list(node, move);
     }
@@ -211,7 +222,7 @@ orr_range_on_done(OrrNode *node, OrrRangeMessage *message)
 {
     OrrRangeMove *move = message->move;
 
-    if (move != NULL && move->out.given) {
+    if (move != NULL && (move->out.given || move->inherited)) {
         orr_range_end_pause(node, move);
         move->out.released |= (message->head->flags & ORR_RANGE_ON_DISK) != 0;
     }
