@@ -4,6 +4,7 @@
 #define LINK "<who:target> <direction:arrow> <whom:target>"
 #define FATE                                                                                   \
     "[(<disk=- | losing unsynced | losing data | losing disk | - | losing id"                  \
+    " | losing config | losing raft"                                                           \
     " | taking a backup | restoring the backup | secretly restoring the backup>"               \
     " | <disk=- | - | - | - | tearing> [at byte (<byte:count> | <byte=seed>)])]"               \
     " [restart after <restart:dist>]"
@@ -72,7 +73,9 @@ const SimRow sim_grammar_commands[] = {
      "data is kept, except what is lost by `losing`: `unsynced`: data not synced yet, as in a "
      "power cut; `data`: log and snapshot, so the node is still the same member and knows its "
      "epochs and votes; `disk`: everything, so it returns empty under its old id, as with "
-     "`node-id`; `id`: the same, but it returns as a new node at its old address. `tearing`: "
+     "`node-id`; `id`: the same, but it returns as a new node at its old address; "
+     "`config`: only its list of the other nodes and their slots; `raft`: only its Raft log. "
+     "`tearing`: "
      "as `unsynced`, but part of the last write is there. `taking a backup` loses nothing, and "
      "copies the directory. `restoring the backup` replaces the directory "
      "by the last such copy, or else empties it. With `secretly` the node does not notice "

@@ -127,8 +127,10 @@ typedef enum SimDiskFate {
     SIM_DISK_LOSE_ALL,      /* a new, empty disk */
     SIM_DISK_TEAR,    /* the last unsynced write is cut at part BYTE, or where the seed says */
     SIM_DISK_LOSE_ID, /* The node gets an empty disk, and a new id. */
-    SIM_DISK_BACK_UP, /* The disk stays, and an operator copies it. */
-    SIM_DISK_RESTORE, /* The last such copy replaces the disk. */
+    SIM_DISK_LOSE_CONFIG,
+    SIM_DISK_LOSE_RAFT,
+    SIM_DISK_BACK_UP,   /* The disk stays, and an operator copies it. */
+    SIM_DISK_RESTORE,   /* The last such copy replaces the disk. */
     SIM_DISK_ROLL_BACK, /* The same happens without the Raft log, and the node is not told. */
 } SimDiskFate;
 

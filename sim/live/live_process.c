@@ -300,7 +300,9 @@ sim_live_wipe(SimHost *host, SimDiskFate fate)
         g_autofree char *path = g_build_filename(folder, name, NULL);
         bool data = g_str_has_prefix(name, "log.") || g_str_has_prefix(name, "snapshot.");
 
-        if (fate == SIM_DISK_LOSE_ALL || (fate == SIM_DISK_LOSE_DATA && data)) {
+        if (fate == SIM_DISK_LOSE_ALL || (fate == SIM_DISK_LOSE_DATA && data) ||
+            (fate == SIM_DISK_LOSE_CONFIG && g_str_has_prefix(name, "config.")) ||
+            (fate == SIM_DISK_LOSE_RAFT && g_str_has_prefix(name, "raft."))) {
             (void)g_remove(path);
         }
     }

@@ -314,7 +314,7 @@ undoable_start(const SimLive *live, const SimSentence *command)
 static const char *
 undoable_admin(const char *line)
 {
-    static const char *const ours[] = {"FORGET-LOST", "LEDGER", "REBALANCE", NULL};
+    static const char *const ours[] = {"BOOTSTRAP", "FORGET-LOST", "LEDGER", "REBALANCE", NULL};
     g_auto(GStrv) words = g_regex_split_simple("[ \t]+", line, 0, 0);
     guint count = g_strv_length(words);
 
@@ -353,6 +353,11 @@ sim_redis_undoable(const SimLive *live, const SimSentence *command)
         return TCP_HIDES;
     case SIM_COMMAND_KILL:
     case SIM_COMMAND_POWER_OFF:
+        if (sim_sentence_has(command, SIM_PART_DISK) &&
+            (command->part[SIM_PART_DISK].choice == SIM_DISK_LOSE_CONFIG ||
+             command->part[SIM_PART_DISK].choice == SIM_DISK_LOSE_RAFT)) {
+            return "only orreryd has these files; say `losing data` or `losing disk`";
+        }
         return sim_sentence_has(command, SIM_PART_DISK) &&
                        command->part[SIM_PART_DISK].choice == SIM_DISK_LOSE_ID
                    ? "say `losing disk`, which gives this server a new id"

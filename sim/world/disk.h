@@ -145,6 +145,7 @@ typedef enum SimWipe {
 } SimWipe;
 
 void sim_disk_wipe(SimHostDisk *disk, SimWipe what);
+void sim_disk_remove_kind(SimHostDisk *disk, OrrFileKind kind);
 
 /* Both end the process. */
 void sim_disk_back_up(SimHostDisk *disk, OrrTime now_ns);

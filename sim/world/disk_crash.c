@@ -291,6 +291,16 @@ sim_disk_newest_append_size(const SimHostDisk *disk, OrrFileKind kind)
 }
 
 void
+sim_disk_remove_kind(SimHostDisk *disk, OrrFileKind kind)
+{
+    for (unsigned i = disk->files->len; i-- > 0;) {
+        if (sim_disk_file_at(disk, i)->kind == kind) {
+            g_ptr_array_remove_index(disk->files, i);
+        }
+    }
+}
+
+void
 sim_disk_wipe(SimHostDisk *disk, SimWipe what)
 {
     disk->harm = SIM_HARM_SYNCED;

@@ -194,6 +194,8 @@ sim_fault_strike(SimWorld *world, const SimSentence *command, uint32_t action, u
         .fault = is_fault(command->kind),
         .harms_disk = sim_sentence_has(command, SIM_PART_DISK) &&
                       command->part[SIM_PART_DISK].choice != SIM_DISK_KEEP &&
+                      command->part[SIM_PART_DISK].choice != SIM_DISK_LOSE_CONFIG &&
+                      command->part[SIM_PART_DISK].choice != SIM_DISK_LOSE_RAFT &&
                       command->part[SIM_PART_DISK].choice != SIM_DISK_BACK_UP,
         .text = command->text,
     };

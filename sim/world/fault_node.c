@@ -82,6 +82,12 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
         sim_disk_kill(host->disk, world->now_ns);
         sim_disk_wipe(host->disk, SIM_WIPE_DATA);
         break;
+    case SIM_DISK_LOSE_CONFIG:
+    case SIM_DISK_LOSE_RAFT:
+        sim_disk_kill(host->disk, world->now_ns);
+        sim_disk_remove_kind(host->disk,
+                             fate == SIM_DISK_LOSE_RAFT ? ORR_FILE_RAFT : ORR_FILE_CONFIG);
+        break;
     case SIM_DISK_LOSE_ID:
         host->config.id = *sim_roster_renew(world->names, host->index, NULL);
         G_GNUC_FALLTHROUGH;
