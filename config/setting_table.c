@@ -253,7 +253,9 @@ const ConfigSetting config_setting_table[] = {
             "in Redis"},
 
     {DURATION("forget", NULL, 0, forget_ns, 0, 365 * DAY), .group = "Membership",
-     .doc = "Time for which a forgotten node cannot come back by itself"},
+     .doc = "Time for which a forgotten node cannot come back by itself. Under `epoch-vote`, "
+            "the ban of a primary or voter lasts at least three node timeouts, so that it "
+            "outlasts its leases"},
     {YES_NO("bus-extensions", NULL, bus_extensions), .group = "Membership", FIXED,
      .doc = "Use protocol features that release 0.1.0 does not know, with nodes that support "
             "them; `no` makes this node behave like release 0.1.0, to test upgrades"},

@@ -19,11 +19,15 @@
  *
  * Suspicion and probes go by the new N at once. A member that is dead cannot say that it waits:
  * until it is back or forgotten leases are as short as before, which costs no service.
+ * A node that has not heard some member takes the patience of the others for its length.
  */
 #ifndef ORR_MEMBERSHIP_LEASE_LENGTH_H
 #define ORR_MEMBERSHIP_LEASE_LENGTH_H
 
 #include <orrery/detector.h>
+
+/* A FORGET may take two lease lengths to reach the voters, and the last lease takes a third. */
+#define ORR_LEASES_AFTER_FORGET 3
 
 /* The first moment of a life; what its last one had on disk, or 0: nothing. */
 void orr_lease_length_begin(OrrContext *context, OrrTime now_ns, uint64_t saved);

@@ -27,6 +27,29 @@ note_lease(OrrMember *peer, const OrrMessage *message, OrrTime now_ns)
     }
 }
 
+static bool
+may_have_lease(const OrrContext *context, const OrrMember *peer, OrrTime now_ns)
+{
+    return peer != context->members->self &&
+           (orr_member_counts(peer) ||
+            now_ns - peer->forgotten_at <
+                ORR_LEASES_AFTER_FORGET * context->lease_length.longest_ns);
+}
+
+static bool
+lacks_a_length(const OrrContext *context, OrrTime now_ns)
+{
+    const OrrMembers *members = context->members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->list[i]->lease_ms == 0 &&
+            may_have_lease(context, members->list[i], now_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_lease_change_on_pulse(OrrLeases *leases, OrrTime now_ns, OrrMember *peer,
                           const OrrMessage *message)
@@ -37,6 +60,9 @@ orr_lease_change_on_pulse(OrrLeases *leases, OrrTime now_ns, OrrMember *peer,
 
     note_lease(peer, message, now_ns);
     length->longest_ns = MAX(length->longest_ns, peer->lease_ms * ORR_NS_PER_MS);
+    if (patience > length->longest_ns && lacks_a_length(context, now_ns)) {
+        length->longest_ns = patience;
+    }
     if (patience < orr_lease_length_wanted(context)) {
         length->less_at = now_ns;
     }
@@ -116,14 +142,16 @@ judge_own(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
 /* The longest lease of the other members. A member that has not reported since this node
  * started may have any length. */
 static OrrTime
-longest_told(const OrrMembers *members, OrrTime longest_ns)
+longest_told(const OrrContext *context, OrrTime now_ns)
 {
+    const OrrMembers *members = context->members;
+    OrrTime longest_ns = context->lease_length.longest_ns;
     OrrTime longest = 0;
 
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (member != members->self && orr_member_counts(member)) {
+        if (may_have_lease(context, member, now_ns)) {
             longest = MAX(longest,
                           member->lease_ms > 0 ? member->lease_ms * ORR_NS_PER_MS : longest_ns);
         }
@@ -132,7 +160,8 @@ longest_told(const OrrMembers *members, OrrTime longest_ns)
 }
 
 static void
-judge_longest(const OrrContext *context, OrrLeaseLength *length, OrrEffects *out)
+judge_longest(const OrrContext *context, OrrLeaseLength *length, OrrTime now_ns,
+              OrrEffects *out)
 {
     OrrTime least = MAX(orr_lease_length_wanted(context), length->own_ns);
     OrrTime before = length->longest_ns;
@@ -140,7 +169,7 @@ judge_longest(const OrrContext *context, OrrLeaseLength *length, OrrEffects *out
     if (before == least) {
         return;
     }
-    length->longest_ns = MAX(least, longest_told(context->members, before));
+    length->longest_ns = MAX(least, longest_told(context, now_ns));
     if (length->longest_ns < before) {
         note(context, "waits for leases of", length->longest_ns, out);
     }
@@ -157,5 +186,5 @@ orr_lease_change_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
         return;
     }
     judge_own(leases, now_ns, out);
-    judge_longest(context, &context->lease_length, out);
+    judge_longest(context, &context->lease_length, now_ns, out);
 }

@@ -52,12 +52,23 @@ inherited_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard)
            !ORR_PLANTED(context->settings, WINNERS_FORGET);
 }
 
+/* New voters count fully once all voters know them, and nobody asks a forgotten one. So it may
+ * still have a lease from the earlier voters alone. */
+static bool
+may_predate_seat(const OrrContext *context, OrrTime now_ns, const OrrShard *shard)
+{
+    return now_ns < context->new_seat_until &&
+           orr_members_primary_of(context->members, shard) == NULL &&
+           !ORR_NAIVE(context->settings, NO_LEASE);
+}
+
 bool
 orr_lease_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
                  const OrrId *candidate, const OrrId *consenting)
 {
     return orr_lease_is_held_in(leases, now_ns, shard, candidate, consenting, 0) ||
-           (consenting == NULL && inherited_stands(leases, now_ns, shard));
+           (consenting == NULL && (inherited_stands(leases, now_ns, shard) ||
+                                   may_predate_seat(leases->context, now_ns, shard)));
 }
 
 void

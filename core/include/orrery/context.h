@@ -97,8 +97,9 @@ typedef struct OrrContext {
     bool is_recovering; /* It is wiped or restored, and has heard too few voters to vote. */
     /* Leases that still stand may come from this many voters, removed ones included. */
     uint32_t voters_peak;
-    uint8_t restore_stage; /* It is 0 unless the node's files may be an old copy. */
-    OrrTime joined_ns;     /* `may_be_wiped` was set at this time. */
+    OrrTime new_seat_until; /* Leases from before this shard had a vote may last until then. */
+    uint8_t restore_stage;  /* It is 0 unless the node's files may be an old copy. */
+    OrrTime joined_ns;      /* `may_be_wiped` was set at this time. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

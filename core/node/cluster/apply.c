@@ -1,6 +1,7 @@
 #include "node/cluster/apply.h"
 
 #include "base/like.h"
+#include "membership/lease_length.h"
 #include "membership/members.h"
 #include "node/internal.h"
 
@@ -31,6 +32,20 @@ admit(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     return ORR_MERGE_ADDED;
 }
 
+/* Without a log, only its tombstone tells of the leases that a member has held or granted.
+ * Gossip rounds the rest of a ban down to whole seconds. */
+static OrrTime
+shortest_ban_ns(const OrrNode *node, const OrrMember *member)
+{
+    const OrrContext *context = &node->context;
+    bool has_leases =
+        orr_member_is_primary(member) || orr_members_is_voter(context->members, member);
+
+    return has_leases && !context->members->voters_named && !orr_imitates(context->settings)
+               ? ORR_LEASES_AFTER_FORGET * context->lease_length.longest_ns + 2 * ORR_NS_PER_S
+               : 0;
+}
+
 static OrrMerge
 forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
 {
@@ -40,7 +55,10 @@ forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
         OrrMember *member = orr_members_find(node->context.members, &gone->ids[i]);
 
         if (member != NULL && orr_member_counts(member)) {
+            OrrTime until = node->now.mono_ns + shortest_ban_ns(node, member);
+
             orr_members_forget(node->context.members, node->now.mono_ns, member);
+            member->ban_until = MAX(member->ban_until, until);
             orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &member->id, "by an administrator",
                            out);
             verdict = ORR_MERGE_FORGOTTEN;

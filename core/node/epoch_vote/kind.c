@@ -60,6 +60,10 @@ follow_voters_peak(OrrNode *node)
     } else { /* A new voter does not know the grants of a removed one. */
         context->voters_peak += count - state->elector_count;
     }
+    if (!context->members->self->shard->seated &&
+        context->settings->voters == ORR_VOTERS_PRIMARIES) {
+        context->new_seat_until = node->now.mono_ns + context->lease_length.longest_ns;
+    }
     state->elector_count = count;
     count = MAX(count, orr_members_voters(context->members) + count_forgotten_voters(node));
     context->voters_peak =
