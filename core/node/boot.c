@@ -70,6 +70,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_node_set_face(node);
     orr_lease_length_begin(context, node->now.mono_ns, saved->lease_length);
     node->saved.voters = saved->voters;
+    node->meets.lacks_config = saved->found && saved->file_count > 0 && saved->others.size == 0;
     node->meets.lacks_seed = (saved->voters == 0 || saved->lacks_seed) &&
                              node->config.slot_range_count > 0 && node->config.seed_count > 0;
     orr_persist_lacks_seed(node->persist, node->meets.lacks_seed);
@@ -87,7 +88,8 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
     }
     node->role.forgotten =
-        saved->self_forgotten && (!orr_node_is_alone(node) || orr_node_is_part_of_more(node));
+        saved->self_forgotten && (!orr_node_is_alone(node) || orr_node_is_part_of_more(node) ||
+                                  orr_node_has_lost_peers(node));
     node->leaving.has_listed_all = saved->left_no_writes;
     node->leaving.shard_change = (OrrShardChange){.primary = saved->next_primary};
     orr_node_rebalance_restore(node);

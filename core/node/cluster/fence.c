@@ -195,6 +195,13 @@ has_lost_first_members(const OrrNode *node)
            orr_node_lacks_own_primary(node);
 }
 
+/* A member of lww needs no lease, and would take itself for its whole shard. */
+static bool
+has_lost_lww_peers(const OrrNode *node)
+{
+    return node->era.kind->merges && orr_node_has_lost_peers(node);
+}
+
 /* Nodes that have lost their disks behind a cut know only each other, and would take themselves
  * for the majority. */
 bool
@@ -344,8 +351,8 @@ fence_at(OrrNode *node, OrrTime now_ns)
     if (node->role.collision_until > now_ns) {
         return ORR_FENCE_COLLISION;
     }
-    if (orr_restored_is_waiting(node) || !has_compared(node, now_ns) ||
-        orr_node_unaware_heir(node) != NULL ||
+    if (orr_restored_is_waiting(node) || has_lost_lww_peers(node) ||
+        !has_compared(node, now_ns) || orr_node_unaware_heir(node) != NULL ||
         (node->era.change != NULL && node->era.change->is_due(node))) {
         return ORR_FENCE_BOOTING;
     }
@@ -472,6 +479,9 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
     if (orr_restored_awaited(node) != NULL) {
         *awaited = orr_restored_awaited(node);
         return "its directory is a copy, and a member has not answered";
+    }
+    if (has_lost_lww_peers(node)) {
+        return "has lost its list of members, and none has answered";
     }
     if (of_kind != NULL) {
         return of_kind;

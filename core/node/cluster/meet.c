@@ -66,6 +66,17 @@ orr_node_is_alone(const OrrNode *node)
 }
 
 bool
+orr_node_is_seed(const OrrNode *node, const OrrAddress *address)
+{
+    for (size_t i = 0; i < node->config.seed_count; i++) {
+        if (orr_address_compare(&node->config.seeds[i], address) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 orr_node_has_other_seeds(const OrrNode *node)
 {
     for (size_t i = 0; i < node->config.seed_count; i++) {
@@ -303,9 +314,8 @@ hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message
 void
 orr_node_note_answer(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
 {
-    for (size_t i = 0; i < node->config.seed_count && !node->meets.seed_has_answered; i++) {
-        node->meets.seed_has_answered = orr_address_compare(&node->config.seeds[i], from) == 0;
-    }
+    node->meets.seed_has_answered =
+        node->meets.seed_has_answered || orr_node_is_seed(node, from);
     if (orr_node_awaits_seeds(node)) {
         hear_of_cluster(node, from, message);
     } else if (node->consensus != NULL) {

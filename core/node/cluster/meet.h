@@ -23,6 +23,7 @@ typedef struct OrrMeets {
     OrrTime alone_at;    /* when it last was alone */
     bool settled;        /* it came to a cluster that was there before */
     bool seed_has_answered;
+    bool lacks_config;    /* The node has restarted without CONFIG. */
     uint64_t seeds_heard; /* A bit is set for each seed that has told what it knows. */
     bool knows_cluster;   /* The seeds or a member with data have told what they know. */
     /* The node has `slots`, and with this disk it has never heard all its seeds. So it may be
@@ -73,6 +74,7 @@ bool orr_node_forms_cluster_with(const OrrNode *node, const OrrPulse *pulse);
 bool orr_node_knows_only_spares(const OrrNode *node);
 bool orr_node_has_member_at(const OrrNode *node, const OrrAddress *address,
                             OrrMemberState state);
+bool orr_node_is_seed(const OrrNode *node, const OrrAddress *address);
 bool orr_node_has_other_seeds(const OrrNode *node);
 
 #endif

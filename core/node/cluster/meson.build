@@ -5,6 +5,7 @@ core_sources += files(
   'fence.c',
   'handover.c',
   'leave.c',
+  'lost_config.c',
   'meet.c',
   'new_disk.c',
   'other_settings.c',

@@ -146,6 +146,13 @@ on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
     node->change++;
 }
 
+bool
+orr_node_save_config(OrrNode *node, OrrEffects *out)
+{
+    return !(orr_node_is_alone(node) && orr_node_has_lost_peers(node)) &&
+           orr_persist_config(node->persist, &node->context, node->now.mono_ns, out);
+}
+
 void
 orr_node_saved_time(OrrNode *node, OrrEffects *out)
 {
@@ -156,7 +163,7 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
         return;
     }
     node->saved.members_at = ORR_NEVER;
-    if (orr_persist_config(node->persist, &node->context, node->now.mono_ns, out)) {
+    if (orr_node_save_config(node, out)) {
         node->saved.members_change = change;
         node->saved.members_count = node->context.members->count;
         node->saved.mates = sum_of_mates(node);

@@ -82,8 +82,9 @@ just_steps_aside(const OrrMembers *members, const OrrMember *member)
 }
 
 static Leave
-judge_leave(const OrrMembers *members, const OrrMember *member)
+judge_leave(const OrrNode *node, const OrrMember *member)
 {
+    const OrrMembers *members = node->context.members;
     uint32_t needed = orr_members_majority(members);
     bool votes = orr_members_is_voter(members, member);
     uint32_t others = members->voters_there - (votes && orr_member_answers(member));
@@ -104,7 +105,8 @@ judge_leave(const OrrMembers *members, const OrrMember *member)
         return LEAVE_LATER;
     }
     if (just_steps_aside(members, member)) {
-        return LEAVE_BY_ITSELF;
+        /* After a restart, this node may not know yet that the other one has slots. */
+        return orr_detector_synced(node->detector) ? LEAVE_BY_ITSELF : LEAVE_LATER;
     }
     if (members->voters_there == members->voters) {
         return LEAVE_OWNER;
@@ -128,7 +130,7 @@ static void
 forget(OrrCommandContext *context, OrrMember *member)
 {
     OrrNode *node = orr_command_node(context);
-    Leave leave = judge_leave(node->context.members, member);
+    Leave leave = judge_leave(node, member);
     OrrMapChange change = {.type = ORR_MAP_FORGET,
                            .flags = leave == LEAVE_BY_ITSELF ? ORR_MAP_STEPS_ASIDE : 0u,
                            .forget = {&member->id, 1}};
@@ -306,7 +308,8 @@ orr_cluster_forget_lost(OrrCommandContext *context)
         orr_command_reply_subcommand_syntax(context);
         return;
     }
-    if (!is_stuck && orr_members_agree(members, answers, NULL) &&
+    if (!is_stuck && !orr_node_has_lost_map(node) &&
+        orr_members_agree(members, answers, NULL) &&
         (members->voters_once == 0 ||
          members->voters_there >= orr_members_majority_now(members))) {
         orr_reply_error(context->reply,

@@ -406,7 +406,7 @@ static void
 store_members(void *owner, OrrStatus earlier, uint64_t client, OrrNow now, OrrEffects *out)
 {
     OrrNode *node = owner;
-    bool has_begun = orr_persist_config(node->persist, &node->context, now.mono_ns, out);
+    bool has_begun = orr_node_save_config(node, out);
     uint64_t op = orr_persist_config_op(node->persist);
 
     (void)earlier;
@@ -425,7 +425,7 @@ orr_cluster_reply_when_saved(OrrCommandContext *context)
     OrrClient *client = orr_command_client(context);
 
     if (orr_transaction_is_running(client)) { /* A transaction cannot wait. */
-        (void)orr_persist_config(node->persist, &node->context, node->now.mono_ns, node->out);
+        (void)orr_node_save_config(node, node->out);
         orr_reply_ok(context->reply);
         return;
     }

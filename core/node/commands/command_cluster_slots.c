@@ -74,12 +74,8 @@ is_of_forgotten_shard(const OrrNode *node, const OrrSlotView *view)
 static bool
 only_joins(const OrrNode *node)
 {
-    for (size_t i = 0; i < node->config.seed_count; i++) {
-        if (orr_address_compare(&node->config.seeds[i], &node->config.address) == 0) {
-            return false;
-        }
-    }
-    return node->config.seed_count > 0 && node->meets.count > 0;
+    return node->config.seed_count > 0 && node->meets.count > 0 &&
+           !orr_node_is_seed(node, &node->config.address);
 }
 
 static bool
@@ -108,7 +104,8 @@ is_learning_owners(const OrrNode *node)
 bool
 orr_cluster_may_lack_owners(const OrrNode *node)
 {
-    return orr_node_knows_minority(node) || is_learning_owners(node) ||
+    return orr_node_knows_minority(node) || orr_node_has_lost_map(node) ||
+           is_learning_owners(node) ||
            (is_new_and_empty(node) && only_joins(node) && orr_node_knows_only_spares(node));
 }
 

@@ -79,7 +79,7 @@ static bool
 may_serve_forgotten(const OrrNode *node, const OrrMember *member)
 {
     return member->state == ORR_MEMBER_FORGOTTEN && member->probe.refused_since == 0 &&
-           orr_id_equal(&member->shard->primary, &member->id) &&
+           (orr_id_equal(&member->shard->primary, &member->id) || member->shard->epoch == 0) &&
            node->coordinator->decides_alone(node) &&
            (node->context.voters_peak > orr_members_voters(node->context.members) ||
             may_have_last_lease(node, member));
@@ -161,6 +161,19 @@ may_have_missed_release(const OrrNode *node)
     return !orr_node_is_primary(node) || (!orr_node_leads(node) && orr_added_meets_lww(node));
 }
 
+/* A deposed primary may add a slot behind a cut. Its successor hears that claim, and no move
+ * explains it. */
+static bool
+may_be_of_predecessor(const OrrNode *node, uint16_t slot, const OrrId *owner)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+
+    return own->since > 1 && !orr_id_equal(owner, &own->id) && !orr_node_may_lose_data(node) &&
+           node->coordinator->decides_alone(node) && !orr_imitates(&node->config.settings) &&
+           orr_slotmap_get(node->context.slotmap, slot).state != ORR_SLOT_IMPORTING &&
+           orr_ranges_of_slot(node, slot) == NULL;
+}
+
 /* Under lww only a move of ranges stops the members of the previous owner. */
 static bool
 may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_doubtful)
@@ -198,10 +211,11 @@ begin_hold(OrrNode *node)
     note_change(node);
 }
 
+/* A node that has just forgotten all others still has rivals, until their leases end. */
 static bool
 may_have_rivals(const OrrNode *node)
 {
-    return !orr_node_is_alone(node) && node->election->kind->leases != NULL &&
+    return node->context.members->count > 1 && node->election->kind->leases != NULL &&
            !ORR_PLANTED(&node->config.settings, ADDED_UNHELD);
 }
 
@@ -221,7 +235,8 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
 
         if (!orr_claim_beats(claim, &before.shard, before.version)) {
             slot = orr_slotmap_run_last(node->context.slotmap, slot);
-        } else if (may_be_added(node, (uint16_t)slot, &before.shard, is_doubtful)) {
+        } else if (may_be_added(node, (uint16_t)slot, &before.shard, is_doubtful) ||
+                   (!is_own && may_be_of_predecessor(node, (uint16_t)slot, &before.shard))) {
             orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;
         }
@@ -417,10 +432,17 @@ is_stored_by_majority(const OrrNode *node)
            orr_members_agree(node->context.members, has_confirmed, NULL);
 }
 
+/* A node without its CONFIG file seems to be alone. */
+static bool
+knows_members(const OrrNode *node)
+{
+    return (orr_detector_synced(node->detector) || orr_node_is_alone(node)) &&
+           !orr_node_has_lost_map(node) && !orr_node_has_lost_peers(node);
+}
+
 void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
-    bool knows_members = orr_detector_synced(node->detector) || orr_node_is_alone(node);
     /* The fence is that of the last step, and the process may have been paused since. */
     bool has_lease = orr_node_leads(node) && node->now.mono_ns < node->role.lease_until;
     bool has_waited;
@@ -436,7 +458,7 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
         orr_vote_state(node)->added_stored_at = node->now.mono_ns;
         probe_awaited(node, out);
     }
-    has_waited = (knows_members && !orr_node_knows_minority(node) && !has_rival(node) &&
+    has_waited = (knows_members(node) && !orr_node_knows_minority(node) && !has_rival(node) &&
                   !must_outbid_later(node)) ||
                  is_served_by_primary(node) ||
                  (has_lease && node->now.mono_ns >= orr_vote_state(node)->added_until);

@@ -90,6 +90,16 @@ put_voters(OrrNode *node, uint32_t count)
     orr_persist_voters(node->persist, count, bonds_of(node)->new_voter_saved, max_seats);
 }
 
+/* Members that were forgotten long ago must not stand in for those of a lost CONFIG. */
+static size_t
+count_known_members(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    return members->count -
+           MIN(bonds_of(node)->old_tombstones, members->count - members->counting);
+}
+
 void
 orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
 {
@@ -101,7 +111,9 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
     orr_members_restore_departed(members, departed, saved->departed.size / sizeof(OrrId));
     members->departures_kept = members->departures;
     members->voters_once = saved->voters;
-    bonds_of(node)->lacked_members = members->count < saved->voters;
+    bonds_of(node)->old_tombstones =
+        saved->others.size == 0 ? members->count - members->counting : 0;
+    bonds_of(node)->lacked_members = count_known_members(node) < saved->voters;
     bonds_of(node)->departures_saved = members->departures;
     bonds_of(node)->forgotten_saved = members->count - members->counting;
     bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
@@ -143,8 +155,12 @@ knows_as_many(const OrrNode *node)
 
     if (members->settings->voters == ORR_VOTERS_ALL) {
         /* The count includes forgotten members. Newcomers alone must not make it up. */
-        return members->count >= members->voters_once &&
+        return count_known_members(node) >= members->voters_once &&
                !(bonds_of(node)->lacked_members && orr_node_lacks_own_primary(node));
+    }
+    if (orr_slotmap_version(node->context.slotmap) == 0 &&
+        (!orr_node_is_alone(node) || orr_node_has_other_seeds(node))) {
+        return false; /* The voter was another node. */
     }
     for (size_t i = 0; i < members->shard_count && known < members->voters_once; i++) {
         known += is_known(members, members->shards[i]);
@@ -171,14 +187,15 @@ static void
 end_voters_change(OrrNode *node, OrrEffects *out)
 {
     OrrMembers *members = node->context.members;
-    bool is_ready = members->count >= node->saved.voters &&
+    bool is_ready = count_known_members(node) >= node->saved.voters &&
                     orr_node_unaware_successor(node) == NULL &&
                     (orr_detector_synced(node->detector) || orr_node_is_alone(node));
 
     if (is_ready || members->voters_once == 0) { /* FORGET-LOST ends the wait, too. */
         members->voters_once = 0;
         members->voters_change++;
-        node->saved.voters = orr_members_could_vote(members);
+        /* A node that has not found its cluster yet must not take itself for all of it. */
+        node->saved.voters = node->saved.voters > 0 ? orr_members_could_vote(members) : 0;
         put_voters(node, node->saved.voters);
         orr_node_end_voters_change(node);
         bonds_of(node)->stores_setting = true;

@@ -117,7 +117,7 @@ orr_era_decide_writes(const OrrNode *node, uint8_t flags)
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }
     if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) || node->era.is_outdated ||
-        orr_restored_is_waiting(node)) {
+        orr_restored_is_waiting(node) || orr_node_has_lost_peers(node)) {
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&

@@ -497,7 +497,8 @@ orr_node_lww_time(OrrNode *node, OrrEffects *out)
             trace_advice(node, out);
         }
     }
-    if (machine == NULL) {
+    /* A machine without its peers would drop the deletes that they lack. */
+    if (machine == NULL || orr_node_has_lost_peers(node)) {
         return;
     }
     orr_lww_cache_time(node);
@@ -516,6 +517,9 @@ orr_node_lww_deadline(const OrrNode *node)
 {
     if (!repeats_status(node)) {
         return ORR_NEVER;
+    }
+    if (node->lww.machine != NULL && orr_node_has_lost_peers(node)) {
+        return node->lww.inside->status_at;
     }
     OrrTime deadline = node->lww.machine != NULL ? orr_lww_deadline(node->lww.machine)
                                                  : orr_prepare_deadline(node);
