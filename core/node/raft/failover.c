@@ -204,7 +204,9 @@ judge_standing(const OrrNode *node)
     if (!has_failed_primary(node, self->shard)) {
         return ORR_STANDING_PRIMARY_ALIVE;
     }
-    if (self->shard->slot_count == 0 && !context->moves_keys) {
+    /* Other caches have taken the slots of a dead node. Its replacement asks for them. */
+    if (self->shard->slot_count == 0 && !context->moves_keys &&
+        !(node->config.slot_range_count > 0 && replaces_forgotten_primary(node))) {
         return ORR_STANDING_NO_SLOTS;
     }
     if (!context->settings->failover) {
