@@ -38,6 +38,7 @@
     FIELD(field_)
 
 static const char *const coordination_words[] = {"lowest-id", "epoch-vote", "raft", NULL};
+static const char *const bootstrap_words[] = {"automatic", "manual", NULL};
 static const char *const voters_words[] = {"primaries", "all", NULL};
 static const char *const replication_words[] = {"async", "cache", "lww", NULL};
 static const char *const read_words[] = {"local", "majority", "all", NULL};
@@ -178,6 +179,12 @@ const ConfigSetting config_setting_table[] = {
          "Cluster, with known bugs fixed. `raft`: by a replicated log, which holds the whole "
          "cluster map and chooses its own voters. `lowest-id`: the connected node with the "
          "smallest id; unsafe, for comparison only"},
+    {WORD("bootstrap", NULL, bootstrap_words, bootstrap), .group = "Decisions", FIXED,
+     .doc =
+         "When nodes with empty directories begin a new cluster. `automatic`: when they have "
+         "met and found no earlier one. `manual`: when a primary with slots gets CLUSTER "
+         "BOOTSTRAP, so that nodes that have lost their disks never begin a second one. "
+         "`manual` needs `coordination: raft`"},
     {WORD("voters", NULL, voters_words, voters), .group = "Decisions", FIXED,
      .doc = "Which nodes vote and report failures: `primaries` that own slots, as in Redis "
             "Cluster, or `all` members"},

@@ -198,6 +198,9 @@ why_not_ready(const OrrNodeView *view)
     if (!view->cluster_ok) {
         return "the cluster is not ok";
     }
+    if (view->log_awaits_voter && view->log_id == 0) {
+        return "this node has no Raft log: see cluster_raft_waits_for in CLUSTER INFO";
+    }
     if (view->role == ORR_ROLE_PRIMARY && !view->serving) {
         return "this primary is fenced";
     }

@@ -128,5 +128,5 @@ orr_settings_may_become(const OrrSettings *now, const OrrSettings *next)
            now->migrate_outside == next->migrate_outside &&
            memcmp(now->bus_key, next->bus_key, sizeof now->bus_key) == 0 &&
            now->bus_extensions == next->bus_extensions && now->like == next->like &&
-           now->planted == next->planted;
+           now->bootstrap == next->bootstrap && now->planted == next->planted;
 }

@@ -372,6 +372,9 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     if (node->consensus != NULL && !node->config.settings.bus_extensions) {
         return refuse_boot(node, "`coordination: raft` needs `bus-extensions: yes`", out);
     }
+    if (node->consensus == NULL && node->config.settings.bootstrap == ORR_BOOTSTRAP_MANUAL) {
+        return refuse_boot(node, "`bootstrap: manual` needs `coordination: raft`", out);
+    }
     orr_cluster_clock_boot(&node->clock, node->now, saved.host_ahead_ms);
     node->context.host_ahead_ms = saved.host_ahead_ms;
     node->context.wall_ahead_ms = saved.host_ahead_ms;

@@ -10,6 +10,7 @@
 #include "fault.h"
 #include "listener.h"
 #include "monitor.h"
+#include "operator.h"
 #include "rebalancer.h"
 #include "tracing.h"
 #include "world.h"
@@ -167,9 +168,39 @@ sim_world_boot_first(SimHost *host)
     }
 }
 
+/* Before time 0, the operator repeats the command until the node accepts it. */
+static void
+bootstrap(SimWorld *world, const SimClusterSpec *cluster)
+{
+    SimHost *founder = NULL;
+    bool is_manual = false;
+
+    for (unsigned i = 0; i < cluster->node_count; i++) {
+        SimHost *host = &world->hosts[cluster->nodes[i]];
+
+        is_manual |= host->config.settings.bootstrap == ORR_BOOTSTRAP_MANUAL;
+        founder = founder == NULL && host->config.slot_range_count > 0 ? host : founder;
+    }
+    if (!is_manual || founder == NULL || !sim_host_runs(founder)) {
+        return;
+    }
+    for (size_t i = 0; i < sim_operator_order_count(world); i++) {
+        const SimOrder *order = sim_operator_order(world, i);
+
+        if (order->host == founder->index && !order->refused) {
+            return;
+        }
+    }
+    sim_operator_send_line(world, founder, "CLUSTER BOOTSTRAP");
+}
+
 void
 sim_world_on_phase(SimWorld *world)
 {
+    for (unsigned i = 0; !world->begun && !world->formed && i < world->scenario->cluster_count;
+         i++) {
+        bootstrap(world, &world->scenario->clusters[i]);
+    }
     if (!world->formed && sim_world_is_formed(world) && world->listener->lww_is_ready(world)) {
         note_formed(world);
     }

@@ -76,6 +76,7 @@ endforeach
 test('live_raft', find_program('live_raft.py'), args: [orreryd_exe, get_option('simulator') ? orrery_exe : []],
   suite: on_servers, is_parallel: false, timeout: 180)
 test('live_restore', find_program('live_restore.py'), args: orreryd_exe, suite: on_servers, timeout: 300)
+test('live_bootstrap', find_program('live_bootstrap.py'), args: orreryd_exe, suite: on_servers, timeout: 300)
 test('live_lww', find_program('live_lww.py'), args: orreryd_exe, suite: on_servers, timeout: 300)
 if get_option('simulator')
   test('live_lww_moves', find_program('live_lww_moves.py'), args: [orrery_exe, orreryd_exe],

@@ -30,6 +30,12 @@ typedef enum OrrLike {
     ORR_LIKE_REDIS,  /* Redis 7 and 8 */
 } OrrLike;
 
+/* The way in which nodes with empty directories begin a new cluster. */
+typedef enum OrrBootstrap {
+    ORR_BOOTSTRAP_AUTOMATIC, /* They begin it when they have found no member of an old one. */
+    ORR_BOOTSTRAP_MANUAL,    /* They wait for CLUSTER BOOTSTRAP. This needs Raft. */
+} OrrBootstrap;
+
 typedef enum OrrVoters {
     ORR_VOTERS_PRIMARIES, /* primaries of shards that own slots, as in Redis Cluster */
     ORR_VOTERS_ALL,       /* every member */
@@ -268,6 +274,7 @@ struct OrrSettings {
      * only authenticated frames. Empty: no authentication. */
     char bus_key[ORR_SECRET_SIZE];
 
+    OrrBootstrap bootstrap;
     OrrLike like;     /* set by orr_settings_like() */
     uint64_t planted; /* bits of plant.h; only test builds use them */
 };

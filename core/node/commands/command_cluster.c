@@ -255,6 +255,8 @@ static const OrrCommand SUBCOMMANDS[] = {
     ROW("addslotsrange", -4, CHANGE, "<start slot> <end slot> [<start slot> <end slot> ...]",
         "7.0.0", orr_cluster_addslotsrange,
         "Gives ranges of unowned slots to this node's shard."),
+    ROW("bootstrap", 2, ROLE, NULL, "7.0.0", orr_cluster_bootstrap,
+        "Founds the Raft log of a new cluster whose nodes have bootstrap: manual."),
     ROW("bumpepoch", -2, CHANGE, "[FORCE]", "3.0.0", orr_cluster_bumpepoch,
         "Gives this node's shard the greatest epoch; with FORCE, without asking the voters."),
     ROW("cancelslotmigrations", 2, CHANGE, NULL, "9.0.0", orr_cluster_cancelslotmigrations,

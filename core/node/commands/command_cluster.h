@@ -16,6 +16,7 @@ OrrMember *orr_cluster_find_node(OrrCommandContext *context, OrrBytes text);
 OrrMember *orr_cluster_parse_node(OrrCommandContext *context, OrrBytes text);
 
 /* Handlers */
+void orr_cluster_bootstrap(OrrCommandContext *context);
 void orr_cluster_meet(OrrCommandContext *context);
 void orr_cluster_forget(OrrCommandContext *context);
 void orr_cluster_forget_lost(OrrCommandContext *context);

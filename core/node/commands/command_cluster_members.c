@@ -7,6 +7,20 @@
 #include "node/commands/command_cluster.h"
 #include "node/data/copies.h"
 #include "node/moves/ranges/ranges.h"
+#include "node/raft/kind.h"
+
+void
+orr_cluster_bootstrap(OrrCommandContext *context)
+{
+    g_autofree char *error = orr_bootstrap_permit(orr_command_node(context));
+
+    if (error != NULL) {
+        orr_reply_error(context->reply, error);
+        return;
+    }
+    orr_cluster_trace_admin(context);
+    orr_reply_simple(context->reply, "OK");
+}
 
 /* The port and, if it is not said, the one 10000 above it; false: no numbers, and the client is
  * told. */

@@ -4,6 +4,7 @@
 #include "node/cluster/new_disk.h"
 #include "node/commands/command.h"
 #include "node/data/copies.h"
+#include "node/raft/kind.h"
 
 /* Clients write to the node that is shown as primary. With lww that is another member while the
  * elected one is out of reach. */
@@ -481,6 +482,8 @@ orr_reply_cluster_info(OrrNode *node, OrrReply *reply)
              !orr_node_may_write(node);
     fenced |= orr_new_disk_awaited(node) != NULL; /* The cluster still lacks this vote. */
     fenced |= orr_restored_is_waiting(node);
+    fenced |= node->consensus != NULL && node->consensus->saved.needs_log &&
+              node->consensus->phase != ORR_PHASE_LOG;
     g_string_append_printf(text, "cluster_enabled:1\r\ncluster_state:%s\r\n",
                            (node->slots.cluster_ok && !fenced) ||
                                    (node->era.writes == ORR_WRITES_ALWAYS && unassigned == 0)

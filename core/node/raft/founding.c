@@ -158,6 +158,10 @@ on_found(OrrNode *node, const OrrMember *founder, const OrrMove *head, OrrEffect
         send_agreement(node, out);
         return;
     }
+    OrrFoundingObstacle objection =
+        orr_bootstrap_on_attempt(node, &founder->id, (OrrFoundingCause)head->verdict);
+
+    obstacle = obstacle != ORR_FOUNDING_READY ? obstacle : objection;
     if (obstacle == ORR_FOUNDING_READY && head->epoch != digest_of_tables(node)) {
         obstacle = ORR_FOUNDING_OTHER_MAP; /* SAME_MAP */
     }
@@ -185,7 +189,8 @@ tell_all(OrrNode *node, OrrConsensusMessage subtype, OrrEffects *out)
     const OrrConsensus *self = node->consensus;
     OrrMove head = {.version = self->saved.attempt,
                     .index = own_disk(node),
-                    .epoch = self->founding.digest};
+                    .epoch = self->founding.digest,
+                    .verdict = (uint8_t)orr_bootstrap_cause(node)};
     uint8_t text[ORR_FOUNDING_TERMS_SIZE_MAX];
     OrrWriter writer = {text, 0};
 
@@ -480,6 +485,7 @@ orr_founding_work(OrrNode *node, OrrEffects *out)
     }
     self->at = now_ns + orr_consensus_pause(node, self->changed_at, PAUSE_MIN,
                                             orr_heartbeat_ns(&node->context));
+    orr_bootstrap_warn(node, out);
     if (node->consensus->phase == ORR_PHASE_AGREED) {
         pursue_attempt(node, out);
         orr_founding_renew(node, out);

@@ -29,6 +29,32 @@ awaits_electors(const OrrNode *node)
            node->now.mono_ns - since_ns < 2 * node->config.settings.node_timeout_ns;
 }
 
+static bool
+is_any_member(const OrrMembers *members, const OrrMember *elector, const void *unused)
+{
+    (void)members, (void)elector, (void)unused;
+    return true;
+}
+
+/* A forgotten node takes no part in the agreement, and the log knows nothing of its lease. The
+ * forgotten voters may even be a majority, if this node is cut off from them. */
+static bool
+may_forgotten_serve(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    OrrTime since_ns = node->now.mono_ns - node->context.lease_length.longest_ns;
+
+    for (size_t i = 0; i < members->count && members->counting < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (!orr_member_counts(member) && member->forgotten_at > since_ns &&
+            orr_id_equal(&member->shard->primary, &member->id)) {
+            return true;
+        }
+    }
+    return members->departed_count > 0 && !orr_members_agree(members, is_any_member, NULL);
+}
+
 /* An open move of keys is no obstacle, because only its commit changes the map. Its other end
  * may be a node that serves only in a log. */
 OrrFoundingObstacle
@@ -51,7 +77,13 @@ orr_founding_own_obstacle(const OrrNode *node)
          node->slots.heritage_version != 0 || has_busy_plan(node))) {
         return ORR_FOUNDING_BUSY;
     }
-    return ORR_FOUNDING_READY;
+    if (!self->saved.needs_log &&
+        (orr_node_has_lost_map(node) ||
+         (orr_node_lacks_own_primary(node) && orr_node_is_alone(node)))) {
+        return ORR_FOUNDING_OTHER_MAP;
+    }
+    return !self->saved.needs_log && may_forgotten_serve(node) ? ORR_FOUNDING_FORGOTTEN
+                                                               : ORR_FOUNDING_READY;
 }
 
 static bool
@@ -106,7 +138,8 @@ find_gap(const OrrNode *node)
     return ORR_FOUNDING_READY;
 }
 
-static OrrFoundingObstacle
+/* Returns the first member that is silent or lacks the setting, or NULL. */
+static const OrrMember *
 find_absent_member(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
@@ -114,14 +147,12 @@ find_absent_member(const OrrNode *node)
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (orr_member_counts(member) && !answers(node, member)) {
-            return ORR_FOUNDING_MEMBER_SILENT;
-        }
-        if (orr_member_counts(member) && !orr_member_can(member, ORR_CAN_RAFT)) {
-            return ORR_FOUNDING_MEMBER_UNWILLING;
+        if (orr_member_counts(member) &&
+            !(answers(node, member) && orr_member_can(member, ORR_CAN_RAFT))) {
+            return member;
         }
     }
-    return ORR_FOUNDING_READY;
+    return NULL;
 }
 
 OrrFoundingObstacle
@@ -130,7 +161,16 @@ orr_founding_obstacle(const OrrNode *node)
     OrrFoundingObstacle obstacle = orr_founding_own_obstacle(node);
 
     obstacle = obstacle != ORR_FOUNDING_READY ? obstacle : find_gap(node);
-    return obstacle != ORR_FOUNDING_READY ? obstacle : find_absent_member(node);
+    if (obstacle != ORR_FOUNDING_READY) {
+        return obstacle;
+    }
+    const OrrMember *absent = find_absent_member(node);
+
+    if (absent != NULL) {
+        return answers(node, absent) ? ORR_FOUNDING_MEMBER_UNWILLING
+                                     : ORR_FOUNDING_MEMBER_SILENT;
+    }
+    return orr_bootstrap_is_awaited(node) ? ORR_FOUNDING_BOOTSTRAP : ORR_FOUNDING_READY;
 }
 
 /* The first primary with slots, because the founder becomes a voter; or else the first member.
@@ -160,20 +200,19 @@ is_founder(const OrrNode *node)
 static bool
 may_have_lost_log(const OrrNode *node)
 {
-    const OrrConsensus *self = node->consensus;
-
-    return node->config.slot_range_count > 0 && self->saved.needs_log &&
-           self->saved.left_log == 0 && self->commit.index == 0 && !orr_node_has_listened(node);
+    return node->config.slot_range_count > 0 && orr_bootstrap_is_blank(node) &&
+           !orr_node_has_listened(node);
 }
 
 bool
 orr_founding_may_begin(const OrrNode *node)
 {
-    return !may_have_lost_log(node) && !orr_node_has_foreign_address(node) && is_founder(node);
+    return !may_have_lost_log(node) && !orr_node_has_foreign_address(node) &&
+           (orr_bootstrap_is_permitted(node) || is_founder(node));
 }
 
-const char *
-orr_founding_wait_reason(const OrrNode *node)
+static const char *
+wait_reason(const OrrNode *node, OrrFoundingObstacle obstacle)
 {
     static const char *const REASONS[ORR_FOUNDING_OBSTACLES] = {
         [ORR_FOUNDING_READY] = "the founder of the log, which is the first primary by id",
@@ -189,19 +228,42 @@ orr_founding_wait_reason(const OrrNode *node)
             "a member of its lost log; if all are gone, add a node",
         [ORR_FOUNDING_TOO_LARGE] =
             "a smaller map: a log begins with at most 4000 shards and 1 MiB",
+        [ORR_FOUNDING_FORGOTTEN] =
+            "the leases of forgotten nodes to end, or FORGET-LOST if most voters are forgotten",
+        [ORR_FOUNDING_BOOTSTRAP] =
+            "a member that has the log, or CLUSTER BOOTSTRAP if no node has one",
     };
-    OrrFoundingObstacle obstacle = orr_founding_obstacle(node);
 
     if (node->consensus->phase == ORR_PHASE_AGREED) {
         return "the founder to start the log or to abort";
+    }
+    if (orr_node_has_foreign_address(node)) {
+        return "a start without `slots`: another cluster has a member at this address";
+    }
+    if (obstacle == ORR_FOUNDING_READY && may_have_lost_log(node)) {
+        return "two heartbeats, in which members of an earlier cluster can reach this node";
     }
     return REASONS[obstacle != ORR_FOUNDING_READY ? obstacle
                                                   : node->consensus->founding.refusal];
 }
 
-const OrrAddress *
-orr_founding_awaited_seed(const OrrNode *node)
+char *
+orr_founding_wait_reason(const OrrNode *node)
 {
-    return orr_founding_obstacle(node) == ORR_FOUNDING_SEED_SILENT ? find_silent_seed(node)
-                                                                   : NULL;
+    OrrFoundingObstacle obstacle = orr_founding_obstacle(node);
+    const char *reason = wait_reason(node, obstacle);
+    char name[MAX(ORR_ADDRESS_TEXT_SIZE, ORR_ID_HEX_SIZE + 1)];
+
+    if (obstacle == ORR_FOUNDING_SEED_SILENT) {
+        const OrrAddress *seed = find_silent_seed(node);
+
+        orr_address_format_ip(seed, name);
+        return g_strdup_printf("%s, and %s port %u is no member that answers", reason, name,
+                               seed->port);
+    }
+    if (obstacle == ORR_FOUNDING_MEMBER_SILENT) {
+        orr_id_format(&find_absent_member(node)->id, name);
+        return g_strdup_printf("%s (%s is silent)", reason, name);
+    }
+    return g_strdup(reason);
 }

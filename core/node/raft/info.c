@@ -32,9 +32,6 @@ log_wait_reason(const OrrNode *node)
     const OrrConsensus *self = node->consensus;
     OrrRaftStatus status = orr_raft_status(self->log.raft);
 
-    if (self->phase != ORR_PHASE_LOG) {
-        return orr_founding_wait_reason(node);
-    }
     if (self->log.is_unreadable) {
         return "a later release, because this one cannot read the map in the log";
     }
@@ -48,7 +45,12 @@ log_wait_reason(const OrrNode *node)
         return "room in the map, which has had 4000 shards: start empty, with the `shard` of "
                "another";
     }
-    return self->joined ? NULL : "a leader to commit the JOIN of this process";
+    if (!self->joined) {
+        return "a leader to commit the JOIN of this process";
+    }
+    return !status.voter && node->slots.majority_since == ORR_NEVER
+               ? "an answer from a majority of the voters"
+               : NULL;
 }
 
 const char *
@@ -128,8 +130,8 @@ orr_consensus_describe(const OrrNode *node, GString *text)
     const OrrConsensus *self = node->consensus;
     OrrRaftStatus status = orr_raft_status(self->log.raft);
     OrrId leader = leader_of(node);
-    const char *reason = log_wait_reason(node);
-    const OrrAddress *seed = orr_founding_awaited_seed(node);
+    g_autofree char *reason = self->phase == ORR_PHASE_LOG ? g_strdup(log_wait_reason(node))
+                                                           : orr_founding_wait_reason(node);
     char id[ORR_ID_HEX_SIZE + 1] = "";
 
     if (!orr_id_is_none(&leader)) {
@@ -153,14 +155,7 @@ orr_consensus_describe(const OrrNode *node, GString *text)
         orr_id_format(&self->other_log_at, id);
         g_string_append_printf(text, "cluster_raft_other_log_at:%s\r\n", id);
     }
-    if (seed != NULL) {
-        char ip[ORR_ADDRESS_TEXT_SIZE];
-
-        orr_address_format_ip(seed, ip);
-        g_string_append_printf(
-            text, "cluster_raft_waits_for:%s, and %s port %u is no member that answers\r\n",
-            reason, ip, seed->port);
-    } else if (reason != NULL) {
+    if (reason != NULL) {
         g_string_append_printf(text, "cluster_raft_waits_for:%s\r\n", reason);
     }
 }

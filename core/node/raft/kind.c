@@ -99,6 +99,7 @@ orr_consensus_enter(OrrNode *node, OrrPhase phase)
     }
     if (phase == ORR_PHASE_LOG) {
         self->saved.needs_log = true;
+        self->founding.is_permitted = false;
         self->lease.since = node->now.mono_ns;
         node->role.electors_saved = 0;
         node->role.successor_unsettled = false;
@@ -355,6 +356,7 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
     } else if (may_follow(node, log->id) && orr_forks_has_lost_entries(node, log->applied)) {
         self->is_forked = self->due = true;
     } else if (may_follow(node, log->id)) {
+        self->founding.is_permitted = false;
         self->log_seen_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
         self->entries_seen_until =
             log->applied > 0 ? self->log_seen_until : self->entries_seen_until;

@@ -18,6 +18,7 @@
  *   kind.c      the table, the phases, and messages
  *   founding.c  the agreement on the first entry; tests/models/founding.pml
  *   founding_waits.c  the conditions of that agreement
+ *   bootstrap.c the permission of an operator for the first log
  *   switch.c    the leases of a running cluster during that agreement
  *   relay.c     messages between voters without a direct link
  *   log.c       drives the Raft machine, and applies committed entries to the map
@@ -64,7 +65,8 @@ typedef enum OrrConsensusMessage {
     ORR_CONSENSUS_RELAY,     /* `body`: two ids, and that of a message of the subtype `slot` */
     ORR_CONSENSUS_DISSOLVE,  /* FORGET-LOST has ended the log `version` */
     /* In these, `version` names the attempt, and `index` is the disk of the sender. */
-    /* `epoch`: the digest of the first map; `body`: a lease in ms, 4 bytes, and the voters */
+    /* `epoch`: the digest of the first map; `body`: a lease in ms, 4 bytes, and the voters;
+     * `verdict`: an OrrFoundingCause */
     ORR_CONSENSUS_FOUND,
     ORR_CONSENSUS_AGREE,  /* `epoch`: the sender's; `body`: its longest lease in ms, 4 bytes */
     ORR_CONSENSUS_REFUSE, /* `verdict`: an OrrFoundingObstacle */
@@ -155,14 +157,26 @@ typedef enum OrrFoundingObstacle {
     ORR_FOUNDING_LOG_EXISTS,
     ORR_FOUNDING_MEMBERS_UNKNOWN,
     ORR_FOUNDING_TOO_LARGE,
+    ORR_FOUNDING_BOOTSTRAP,
+    ORR_FOUNDING_FORGOTTEN,
     ORR_FOUNDING_OBSTACLES,
 } OrrFoundingObstacle;
+
+typedef enum OrrFoundingCause {
+    ORR_FOUNDING_BY_NEW_NODE,
+    ORR_FOUNDING_BY_OPERATOR,
+    ORR_FOUNDING_BY_SURVIVOR, /* The founder has served in an earlier log, or without one. */
+} OrrFoundingCause;
 
 typedef struct OrrFounding {
     OrrTime at;         /* of the next work */
     OrrTime changed_at; /* of the last change of members or slots */
     bool stored;        /* this node's agreement is on disk */
     bool store_failed;  /* the disk has refused it */
+    bool is_permitted;  /* This process has got CLUSTER BOOTSTRAP. */
+    bool has_warned;    /* It has asked the operator for that command. */
+    OrrTime
+        yields_until; /* It refuses that command until then, in favour of another founder. */
     /* At a primary: when it sent the last RENEW that each voter of the terms has answered. */
     OrrTime renewed[ORR_RAFT_VOTERS_MAX];
     /* only at the founder */
@@ -351,9 +365,23 @@ OrrFoundingObstacle orr_founding_own_obstacle(const OrrNode *node);
 OrrFoundingObstacle orr_founding_obstacle(const OrrNode *node);
 /* True if this node is the one to begin an attempt. */
 bool orr_founding_may_begin(const OrrNode *node);
-const char *orr_founding_wait_reason(const OrrNode *node);
-/* Returns the seed whose silence is that reason, or NULL. */
-const OrrAddress *orr_founding_awaited_seed(const OrrNode *node);
+/* Returns the text for an operator, which the caller frees. */
+char *orr_founding_wait_reason(const OrrNode *node);
+
+/* bootstrap.c */
+/* True if the directory of this node shows no earlier log, and no time without Raft. */
+bool orr_bootstrap_is_blank(const OrrNode *node);
+bool orr_bootstrap_is_permitted(const OrrNode *node);
+/* True if this node must not found a log without CLUSTER BOOTSTRAP. */
+bool orr_bootstrap_is_awaited(const OrrNode *node);
+/* Returns the cause that this node gives for its own attempts. */
+OrrFoundingCause orr_bootstrap_cause(const OrrNode *node);
+/* Returns the objection to the attempt of another node, or ORR_FOUNDING_READY. */
+OrrFoundingObstacle orr_bootstrap_on_attempt(OrrNode *node, const OrrId *founder,
+                                             OrrFoundingCause cause);
+/* Runs CLUSTER BOOTSTRAP on any node. Returns NULL, or an error that the caller frees. */
+char *orr_bootstrap_permit(OrrNode *node);
+void orr_bootstrap_warn(OrrNode *node, OrrEffects *out);
 
 /* switch.c */
 /* Writes at most ORR_FOUNDING_TERMS_SIZE_MAX bytes. */

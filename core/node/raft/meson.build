@@ -1,5 +1,6 @@
 # The kind of coordination `raft`. The other layers reach it only through its table.
 core_sources += files(
+  'bootstrap.c',
   'failover.c',
   'follow.c',
   'forks.c',
