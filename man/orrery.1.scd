@@ -214,6 +214,9 @@ _.yaml_ appended, comes first.
 *--founding*
 	hunt: draw runs in which faults and commands come while the cluster forms.
 
+*--owners*
+	hunt: draw short runs that check only who serves the slots.
+
 *--reassign*
 	hunt: draw runs in which other shards take a slot from an absent one, or in
 	which a link holds up an entry of the Raft log.

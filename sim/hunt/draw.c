@@ -128,12 +128,6 @@ set_milliseconds(SimDraft *map, const char *key, unsigned ms)
     sim_draft_set(map, key, text);
 }
 
-static void
-add_expectation(SimDraw *self, const char *section, const char *text)
-{
-    sim_draw_append(self, section, text);
-}
-
 /* The file may use any word as a name. */
 static char *
 unused_fleet_name(const SimDraw *self)
@@ -186,7 +180,7 @@ static bool
 may_lose_majority(const SimDraw *self)
 {
     g_autofree char *text = sim_draft_write(self->draft, true);
-    g_auto(GStrv) parts = g_regex_split_simple("losing (?:disk|id)|restoring", text, 0, 0);
+    g_auto(GStrv) parts = g_regex_split_simple("losing (?:disk|id|raft)|restoring", text, 0, 0);
     uint32_t most = self->cluster->settings.max_voters;
     uint32_t lost = g_strv_length(parts) - 1;
     uint32_t members = 0;
@@ -245,7 +239,7 @@ finish(SimDraw *self)
         self->traits |= HUNT_NEEDS_REPAIR;
     }
     sim_draw_each(self, sim_hunt_consequences, NULL);
-    sim_draw_each(self, sim_hunt_expectations, add_expectation);
+    sim_draw_each(self, sim_hunt_expectations, sim_draw_append);
 }
 
 /* A fixed coordination still lets commands change the other settings. */
@@ -335,11 +329,14 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
         sim_draw_thin_shard(self);
         sim_draw_odd_nodes(self);
         sim_draw_seeds(self);
+        sim_draw_bootstrap(self);
     }
     if (self->size == SIM_HUNT_FOUNDING) {
         sim_draw_unformed_cluster(self);
     }
-    sim_draw_fleets(self);
+    if (self->size != SIM_HUNT_OWNERS) {
+        sim_draw_fleets(self);
+    }
     if (!parse(self, NULL)) {
         return false;
     }
@@ -347,7 +344,9 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
         self->traits &= ~HUNT_MANY_VOTERS;
     }
     sim_draw_timeline(self);
-    finish(self);
+    if (self->size != SIM_HUNT_OWNERS) {
+        finish(self);
+    }
     return true;
 }
 

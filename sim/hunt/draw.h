@@ -25,6 +25,7 @@ typedef enum SimHuntSize {
     SIM_HUNT_REASSIGN,   /* Operators give the slot of an absent shard to other shards. */
     SIM_HUNT_LONG_ABSENCE, /* One node misses a series of changes. */
     SIM_HUNT_FOUNDING,     /* Faults and commands come while the cluster forms. */
+    SIM_HUNT_OWNERS,       /* A short run checks only who serves the slots. */
     SIM_HUNT_MUTATE,       /* The timeline of a file gets a few more commands. */
 } SimHuntSize;
 
@@ -85,6 +86,8 @@ void sim_draw_cluster(SimDraw *self);
 void sim_draw_odd_nodes(SimDraw *self);
 /* Sometimes gives all nodes the same one to three seeds, as most configuration files do. */
 void sim_draw_seeds(SimDraw *self);
+/* Sometimes lets a cluster with Raft wait for CLUSTER BOOTSTRAP. */
+void sim_draw_bootstrap(SimDraw *self);
 void sim_draw_add_fleet(SimDraw *self, const char *name, const char *clauses);
 /* Adds fleets unless the draft has some. */
 void sim_draw_fleets(SimDraw *self);

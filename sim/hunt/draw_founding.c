@@ -68,6 +68,18 @@ add_consequences(SimDraw *draw)
         (traits & HUNT_RAFT) != 0 && (traits & HUNT_LOST_DISK) != 0 ? HUNT_NEEDS_REPAIR : 0;
 }
 
+/* An impatient script sends the command to all members, until long after the faults. */
+static void
+add_bootstrap(SimDraw *draw)
+{
+    g_autofree char *text =
+        g_strdup_printf("60ms..%ums/{100|500}ms: admin {members} CLUSTER BOOTSTRAP",
+                        draw->settle_ms + 3000 + 6 * draw->timeout_ms);
+    g_autofree char *line = sim_templates_expand(&draw->templates, text);
+
+    sim_draw_append(draw, "timeline", line);
+}
+
 void
 sim_draw_founding(Timeline *self)
 {
@@ -103,4 +115,7 @@ sim_draw_founding(Timeline *self)
     }
     add_consequences(draw);
     draw->settle_ms = MAX(self->last_ms, end_ms) + sim_draw_between_ms(draw, 0, 500);
+    if (draw->cluster->settings.bootstrap == ORR_BOOTSTRAP_MANUAL) {
+        add_bootstrap(draw);
+    }
 }

@@ -39,6 +39,9 @@ shard_counts(const SimDraw *self, bool is_lww)
     if (self->size == SIM_HUNT_REASSIGN) {
         return "{3|3|4|5}"; /* A majority remains without the absent shard. */
     }
+    if (self->size == SIM_HUNT_OWNERS) {
+        return "{1|2|3|3|3|4|4|5}";
+    }
     /* The shards of lww have to do with each other only under raft, where slots move. */
     if (is_lww) {
         return (self->traits & HUNT_RAFT) != 0 ? "{1|2|2|2|2|2|3|3}" : "{1|1|1|1|1|2|2|3}";
@@ -60,6 +63,7 @@ draw_shards(SimDraw *self)
         templates, self->size == SIM_HUNT_MISTAKES || self->size == SIM_HUNT_LONG_ABSENCE
                        ? "{1|2|2}"
                    : self->size == SIM_HUNT_REASSIGN ? "{0|1}"
+                   : self->size == SIM_HUNT_OWNERS   ? "{0|0|1|1|2}"
                    : is_small                        ? "{1|1|1|2}"
                    : is_lww                          ? "{0|1|1|1|2|2|2|2|2|3}"
                                                      : "{0|1|1|1|1|1|1|2|2|3}");
@@ -93,6 +97,9 @@ sim_draw_cluster(SimDraw *self)
     set_key(self, "cluster.nodes", "n1");
     sim_draw_section(self->draft, "cluster.shards", CONFIG_NODE_MAP);
     sim_draw_each(self, sim_hunt_settings, add_setting);
+    if (self->size == SIM_HUNT_OWNERS) {
+        sim_draw_each(self, sim_hunt_owner_settings, add_setting);
+    }
     nodes = draw_shards(self);
     set_key(self, "cluster.nodes", "n1..n%u", nodes + spares);
     if (spares > 0) {
@@ -140,13 +147,33 @@ sim_draw_seeds(SimDraw *self)
 
     templates->rng =
         orr_rng_stream(orr_rng_next(&templates->rng), orr_bytes_of_string("seeds"));
-    if (sim_templates_chance(templates, 35)) {
+    if (sim_templates_chance(templates, self->size == SIM_HUNT_OWNERS ? 70 : 35)) {
         g_autofree char *seeds =
             sim_templates_expand(templates, "{any-node}{|| {any-node}| {any-node} {any-node}}");
 
         set_key(self, "cluster.seeds", "%s", seeds);
     }
     templates->rng = rng;
+}
+
+/* The setting matters only where a cluster forms, or where most nodes lose their disks. */
+void
+sim_draw_bootstrap(SimDraw *self)
+{
+    if ((self->size == SIM_HUNT_FOUNDING || self->size == SIM_HUNT_OWNERS) &&
+        (self->traits & HUNT_RAFT) != 0 &&
+        sim_draft_get(self->draft, "cluster.settings.bootstrap") == NULL &&
+        sim_templates_chance(&self->templates, self->size == SIM_HUNT_OWNERS ? 80 : 40)) {
+        const SimDraft *settings = sim_draft_get(self->draft, "cluster.settings");
+
+        /* A spare that only follows Raft does not start with the setting. */
+        for (guint i = 0; i < settings->children->len; i++) {
+            if (sim_draft_at(settings, i)->kind == CONFIG_NODE_MAP) {
+                sim_draft_set(sim_draft_at(settings, i), "bootstrap", "automatic");
+            }
+        }
+        add_setting(self, "bootstrap", "manual");
+    }
 }
 
 void

@@ -668,6 +668,8 @@ sim_draw_timeline(SimDraw *draw)
         sim_draw_long_absence(&self);
     } else if (draw->size == SIM_HUNT_FOUNDING) {
         sim_draw_founding(&self);
+    } else if (draw->size == SIM_HUNT_OWNERS) {
+        sim_draw_owners(&self);
     } else if (draw->size == SIM_HUNT_MUTATE) {
         sim_draw_mutation(&self);
     } else {
@@ -682,7 +684,7 @@ sim_draw_timeline(SimDraw *draw)
 
         sim_draw_append(draw, "timeline", text);
     }
-    if (draw->size != SIM_HUNT_MUTATE) {
+    if (draw->size != SIM_HUNT_MUTATE && draw->size != SIM_HUNT_OWNERS) {
         sim_draw_closing(draw, closings, self.stops_leaver);
     }
     for (unsigned part = 0; part < HUNT_PARTS; part++) {

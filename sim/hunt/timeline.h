@@ -64,6 +64,9 @@ void sim_draw_long_absence(Timeline *self);
 /* draw_mutation.c */
 void sim_draw_mutation(Timeline *self);
 
+/* draw_owners.c: also draws the clients, the length of the run and its checks. */
+void sim_draw_owners(Timeline *self);
+
 /* draw_outdated.c */
 void sim_draw_reassignments(Timeline *self);
 void sim_draw_stale_disk(Timeline *self);

@@ -82,6 +82,15 @@ const SimHuntRow sim_hunt_settings[] = {
     {0},
 };
 
+/* A shard of lww refuses most commands of these runs. */
+const SimHuntRow sim_hunt_owner_settings[] = {
+    {100, "replication: {async|async|async|{async|lww}|cache}", 0, 0, 0, NULL},
+    {15, "max-voters: {3|4}", 0, 0, 0, NULL},
+    {10, "forget: {0s|100ms|1s}", 0, 0, 0, NULL},
+    {10, "heartbeat: {20|200}ms", 0, 0, 0, NULL},
+    {0},
+};
+
 /* Each text is a key of the file and its value. */
 const SimHuntRow sim_hunt_machines[] = {
     {85,

@@ -128,6 +128,7 @@ typedef struct SimHuntFeature {
 
 /* Several tables share these parts of rows. */
 #define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
+#define UNSWITCHABLE (HUNT_RAFT | HUNT_LOWEST_ID | HUNT_OLD_NODES | HUNT_KEEPS_KIND)
 #define LAST_KIND "restart any with replication={last-kind} active-replica=no"
 #define ADD_SLOT "admin primaries CLUSTER ADDSLOTS {one-slot}"
 
@@ -159,6 +160,7 @@ extern const SimHuntRow sim_hunt_proposals[];
 extern const SimHuntRow sim_hunt_jams[];
 /* In these tables the weight is a chance in percent, and each row is drawn by itself. */
 extern const SimHuntRow sim_hunt_settings[];
+extern const SimHuntRow sim_hunt_owner_settings[]; /* `--owners` draws these afterwards. */
 extern const SimHuntRow sim_hunt_machines[];
 extern const SimHuntRow sim_hunt_fleets[];
 extern const SimHuntRow sim_hunt_small_fleets[];

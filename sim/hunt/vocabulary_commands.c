@@ -298,7 +298,6 @@ static const SimHuntRow changes[] = {
 };
 
 #define TO_RAFT " with coordination=raft"
-#define UNSWITCHABLE (HUNT_RAFT | HUNT_LOWEST_ID | HUNT_OLD_NODES | HUNT_KEEPS_KIND)
 
 /* The log is founded when the last member has the setting, while the others serve. */
 static const SimHuntRow switches[] = {
@@ -508,6 +507,8 @@ static const SimHuntRow mishaps[] = {
     {3, "{kill|power off|power off} {node} losing disk" RESTART, HUNT_REPLICAS, 0,
      HUNT_WIPED | HUNT_LOST_DISK, NULL},
     {2, "kill {node} losing id" RESTART, HUNT_REPLICAS, 0, NEW_ID, REPLACE},
+    {2, "kill {node} losing config" RESTART, 0, 0, 0, NULL},
+    {2, "kill {node} losing raft" RESTART, HUNT_RAFT, 0, 0, NULL},
     {2, "kill {node}" RESTART, 0, 0, 0, NULL},
     {0},
 };

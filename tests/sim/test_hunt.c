@@ -117,8 +117,9 @@ test_hunt_draws_the_whole_language(void)
 {
     g_autoptr(GHashTable) drawn = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
-    for (uint64_t number = 1; number <= DRAWS; number++) {
-        SimScenario *scenario = scenario_of(number, SIM_HUNT_FULL, NULL);
+    for (uint64_t number = 1; number <= DRAWS + 100; number++) {
+        SimScenario *scenario =
+            scenario_of(number, number <= DRAWS ? SIM_HUNT_FULL : SIM_HUNT_OWNERS, NULL);
 
         T_TRUE(scenario != NULL);
         if (scenario != NULL) {
