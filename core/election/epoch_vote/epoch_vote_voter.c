@@ -31,6 +31,18 @@ has_just_booted(const OrrContext *context, OrrTime now_ns)
            !ORR_NAIVE(context->settings, NO_LEASE);
 }
 
+/* A forgotten primary may have its lease from nodes that are no voters for the candidate. */
+static bool
+may_have_lease_of_others(const OrrContext *context, OrrTime now_ns, const OrrMember *candidate)
+{
+    const OrrMember *primary = orr_members_find(context->members, &candidate->shard->primary);
+
+    return primary != NULL && !orr_member_counts(primary) &&
+           (primary->probe.has_other_voters || candidate->probe.has_other_voters) &&
+           now_ns - primary->forgotten_at <
+               ORR_LEASES_AFTER_FORGET * context->lease_length.longest_ns;
+}
+
 /* The last questions, which also a candidate that has a vote asks itself: "Changes of voters"
  * in election/epoch_vote/lease.h. `agreed`: the primary consents, so its own lease is no
  * obstacle; a promise that this voter made to another candidate still is. */
@@ -42,7 +54,8 @@ orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMemb
     const OrrShard *shard = candidate->shard;
 
     if (orr_lease_stands(&self->leases, now_ns, shard, &candidate->id,
-                         agreed ? &shard->primary : NULL)) {
+                         agreed ? &shard->primary : NULL) ||
+        may_have_lease_of_others(context, now_ns, candidate)) {
         return ORR_VOTE_DENIED_LEASE;
     }
     /* A node that may have lost its disk does not know in which epochs it has voted. */
