@@ -245,11 +245,13 @@ names_all(OrrCommandContext *context, size_t end)
 /* A voter may still count when its tombstone has expired, or when the node has stored only the
  * number of the voters. */
 static bool
-may_be_unlisted_voter(const OrrMembers *members, OrrBytes text)
+may_be_unlisted_voter(const OrrNode *node, OrrBytes text)
 {
+    const OrrMembers *members = node->context.members;
     OrrId id;
 
-    return (members->departed_count > 0 || members->voters_once > members->voters) &&
+    return (members->departed_count > 0 || members->voters_once > members->voters ||
+            orr_node_has_lost_peers(node)) &&
            orr_id_parse(text, &id) == ORR_OK && orr_members_find(members, &id) == NULL;
 }
 
@@ -263,7 +265,7 @@ names_the_lost(OrrCommandContext *context, size_t end)
         const OrrMember *member;
 
         if (is_forgotten(node, context->args[i]) ||
-            may_be_unlisted_voter(node->context.members, context->args[i])) {
+            may_be_unlisted_voter(node, context->args[i])) {
             continue;
         }
         member = orr_cluster_parse_node(context, context->args[i]);
@@ -308,7 +310,7 @@ orr_cluster_forget_lost(OrrCommandContext *context)
         orr_command_reply_subcommand_syntax(context);
         return;
     }
-    if (!is_stuck && !orr_node_has_lost_map(node) &&
+    if (!is_stuck && !orr_node_has_lost_map(node) && !orr_node_has_lost_peers(node) &&
         orr_members_agree(members, answers, NULL) &&
         (members->voters_once == 0 ||
          members->voters_there >= orr_members_majority_now(members))) {

@@ -90,6 +90,20 @@ put_voters(OrrNode *node, uint32_t count)
     orr_persist_voters(node->persist, count, bonds_of(node)->new_voter_saved, max_seats);
 }
 
+void
+orr_bonds_give_up_unknown(OrrNode *node, OrrEffects *out)
+{
+    OrrMembers *members = node->context.members;
+
+    if (orr_node_has_lost_map(node)) { /* No tombstone would tell the next start of them. */
+        node->saved.voters = MAX(orr_members_could_vote(members), 1);
+        put_voters(node, node->saved.voters);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+    members->voters_once = 0;
+    node->meets.lacks_config = false;
+}
+
 /* Members that were forgotten long ago must not stand in for those of a lost CONFIG. */
 static size_t
 count_known_members(const OrrNode *node)

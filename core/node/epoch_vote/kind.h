@@ -116,6 +116,8 @@ OrrEffects *orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch,
                                 const OrrId *candidate, OrrEffects *out);
 void orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out);
 void orr_bonds_reset(OrrNode *node);
+/* After FORGET-LOST, the node no longer waits for voters and peers that it cannot name. */
+void orr_bonds_give_up_unknown(OrrNode *node, OrrEffects *out);
 void orr_bonds_restore(OrrNode *node, const OrrSavedState *saved);
 
 /* restore.c */

@@ -59,7 +59,7 @@ orr_membership_forget(OrrNode *node, const OrrMapChange *change, OrrEffects *out
             "an administrator gives up %zu lost nodes; what only they had is lost",
             change->forget.count);
 
-        members->voters_once = 0;
+        orr_bonds_give_up_unknown(node, out);
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
     }
 }
