@@ -70,7 +70,6 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_node_set_face(node);
     orr_lease_length_begin(context, node->now.mono_ns, saved->lease_length);
     node->saved.voters = saved->voters;
-    node->meets.lacks_config = saved->found && saved->file_count > 0 && saved->others.size == 0;
     node->meets.lacks_seed = (saved->voters == 0 || saved->lacks_seed) &&
                              node->config.slot_range_count > 0 && node->config.seed_count > 0;
     orr_persist_lacks_seed(node->persist, node->meets.lacks_seed);
@@ -78,6 +77,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_persist_old_strays(node->persist, saved->has_old_strays);
     orr_restored_begin(node, saved->found && saved->file_count > 0);
     node->coordinator->restore(node, saved);
+    orr_node_check_config(node, saved);
     orr_persist_restore_offsets(node->persist, context->members);
     orr_persist_restore_bans(node->persist, context->members, node->now.mono_ns);
     orr_node_restore_settings(node, saved);
@@ -256,12 +256,8 @@ go_on_loading(OrrNode *node, size_t budget, OrrEffects *out)
         return refuse_boot(node, "this directory has data, and needs `role` as it was", out);
     }
     if (orr_node_is_changing_voters(node)) {
-        orr_node_trace(
-            node, ORR_TRACE_NOTE, NULL,
-            orr_node_may_lose_data(node)
-                ? "has a new `voters`: waits until all members have answered"
-                : "has a new `voters`: waits until all members of its shard have answered",
-            out);
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                       "has a new `voters`: waits until all members have answered", out);
     }
     node->context.boot_ns = node->now.mono_ns;
     orr_node_begin_life(node, out);

@@ -119,6 +119,8 @@ typedef struct OrrProbe {
     bool keeps_data;        /* It has said that it is no cache. */
     bool has_other_voters;  /* Its setting `voters` differs from this node's, or may differ. */
     bool has_told_settings; /* The two fields above are from a message of this life. */
+    bool has_mixed_voters;  /* It has said that some member may count other voters than it does.
+                             */
     uint8_t settings_answers; /* It has answered this many probes, counted up to two. */
     bool disk_failed; /* Its latest probe or answer said that it cannot write its log. */
     /* only used for members that are suspected, and to find slow ones */

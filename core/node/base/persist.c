@@ -397,12 +397,15 @@ orr_persist_has_other_hash_slots(const OrrPersist *persist)
 void
 orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit)
 {
-    uint8_t text[17];
+    uint8_t text[18];
     OrrWriter writer = {text, 0};
 
     orr_put_u64(&writer, commit->disk);
     orr_put_u64(&writer, commit->index);
     orr_put_u8(&writer, commit->has_others);
+    if (commit->is_given_up) {
+        orr_put_u8(&writer, 1);
+    }
     set(persist->state, TAG_RAFT_COMMIT, text, writer.used);
 }
 
@@ -416,6 +419,12 @@ void
 orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one)
 {
     set(persist->state, TAG_LACKS_SEED, &(uint8_t){1}, lacks_one ? 1 : 0);
+}
+
+void
+orr_persist_has_peers(OrrPersist *persist, bool has_some)
+{
+    set(persist->state, TAG_HAS_PEERS, &(uint8_t){1}, has_some ? 1 : 0);
 }
 
 void

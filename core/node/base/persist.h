@@ -34,14 +34,15 @@ typedef enum OrrPlanValue {
     ORR_PLAN_VALUES,
 } OrrPlanValue;
 
-/* What STATE held. `found` is false at the first boot of all. */
 /* A copy of what the Raft files hold. These cannot show that they have lost their end. */
 typedef struct OrrSavedCommit {
-    uint64_t disk;   /* OrrRaftStatus.disk; 0: the node has stored no commit */
-    uint64_t index;  /* That disk has the committed entries up to here. */
-    bool has_others; /* The log has other members. */
+    uint64_t disk;    /* OrrRaftStatus.disk; 0: the node has stored no commit */
+    uint64_t index;   /* That disk has the committed entries up to here. */
+    bool has_others;  /* The log has other members. */
+    bool is_given_up; /* An operator has dissolved that log. */
 } OrrSavedCommit;
 
+/* What STATE held. `found` is false at the first boot of all. */
 typedef struct OrrSavedState {
     bool found;
     OrrId id;
@@ -73,6 +74,7 @@ typedef struct OrrSavedState {
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool left_no_writes;   /* Its shard then had all its data. */
     bool lacks_seed;       /* See OrrMeets. */
+    bool has_peers;        /* See OrrSaved. */
     bool has_old_strays;   /* See OrrStrays. */
     OrrId next_primary;    /* See OrrShardChange. */
     OrrSavedCommit commit;
@@ -113,6 +115,7 @@ void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit);
 void orr_persist_old_strays(OrrPersist *persist, bool may_have);
 void orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one);
+void orr_persist_has_peers(OrrPersist *persist, bool has_some);
 void orr_persist_settings(OrrPersist *persist, uint8_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);

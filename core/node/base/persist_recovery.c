@@ -23,6 +23,7 @@ read_commit(const OrrPersist *persist)
     commit.disk = orr_take_u64(&reader);
     commit.index = orr_take_u64(&reader);
     commit.has_others = orr_take_u8(&reader) != 0;
+    commit.is_given_up = orr_take_u8(&reader) != 0;
     return commit;
 }
 
@@ -86,6 +87,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
     saved->left_no_writes = value_of(persist->state, TAG_LEFT_NO_WRITES).rest.size > 0;
     saved->lacks_seed = value_of(persist->state, TAG_LACKS_SEED).rest.size > 0;
+    saved->has_peers = value_of(persist->state, TAG_HAS_PEERS).rest.size > 0;
     /* Earlier releases store no end of the log with the life. */
     saved->has_old_strays = value_of(persist->state, TAG_OLD_STRAYS).rest.size > 0 ||
                             (!life.failed && life.rest.size == 0);

@@ -10,11 +10,12 @@
 enum {
     PRIMARIES_VOTE = 1u << 0,
     ALL_VOTE = 1u << 1,
-    HAS_OTHER_VOTERS = 1u << 2,
+    HAS_OTHER_VOTERS = 1u << 2, /* A member of the own shard differs. */
     HAS_UNLIKE_MEMBER = 1u << 3,
     HAS_NEW_MAX_VOTERS = 1u << 4,
     HAS_OLD_MEMBER = 1u << 5,
     IS_KNOWN_AS_CACHE = 1u << 6,
+    HAS_MIXED_VOTERS = 1u << 7, /* A member of any shard differs. */
 };
 
 static unsigned
@@ -86,6 +87,9 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     set_bits(node, HAS_OTHER_VOTERS,
              (is_doubtful ? HAS_OTHER_VOTERS : 0) |
                  (is_doubtful || !orr_node_may_lose_data(node) ? HAS_UNLIKE_MEMBER : 0));
+    node->context.has_mixed_voters =
+        is_doubtful || (!has_log && (saved->settings & HAS_MIXED_VOTERS) != 0);
+    set_bits(node, HAS_MIXED_VOTERS, node->context.has_mixed_voters ? HAS_MIXED_VOTERS : 0);
     if ((saved->settings == 0 && saved->voters > 0) || !node->config.settings.bus_extensions) {
         set_bits(node, HAS_OLD_MEMBER, HAS_OLD_MEMBER);
     }
@@ -144,13 +148,54 @@ has_unlike_member(const OrrNode *node, bool needs_slots)
     return false;
 }
 
+/* A member that has been silent since this node's start may be the one that differed. */
+static bool
+may_count_other_voters(const OrrNode *node, const OrrMember *member)
+{
+    return is_other_with_data(node, member) && !node->context.members->voters_named &&
+           (member->probe.has_told_settings ? member->probe.has_other_voters
+                                            : (node->saved.settings & HAS_MIXED_VOTERS) != 0);
+}
+
+static bool
+knows_mixed_voters(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; node->context.has_mixed_voters && i < members->count; i++) {
+        if (may_count_other_voters(node, members->list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_node_has_mixed_voters(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count && !members->voters_named; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (may_count_other_voters(node, member) ||
+            (member->probe.has_mixed_voters && orr_member_counts(member) &&
+             orr_member_answers(member))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 store_differences(OrrNode *node, OrrEffects *out)
 {
-    unsigned mask = HAS_OTHER_VOTERS | HAS_UNLIKE_MEMBER;
+    unsigned mask = HAS_OTHER_VOTERS | HAS_UNLIKE_MEMBER | HAS_MIXED_VOTERS;
     bool has_unlike = !orr_node_may_lose_data(node) || has_unlike_member(node, false);
     unsigned bits = has_unlike ? HAS_UNLIKE_MEMBER : 0;
 
+    node->context.has_mixed_voters = knows_mixed_voters(node);
+    bits |= node->context.has_mixed_voters ? HAS_MIXED_VOTERS : 0;
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         if (mate->probe.has_other_voters && is_other_with_data(node, mate)) {
@@ -225,8 +270,11 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
     if (message->type == ORR_MESSAGE_PONG && probe->settings_answers < CONFIRMING_ANSWERS) {
         probe->settings_answers++;
     }
+    probe->has_mixed_voters = pulse->has_mixed_voters != 0;
+    node->context.has_mixed_voters |= has_other_voters;
+    /* A FORGET may end a difference, too. */
     if (probe->has_told_settings && probe->has_other_voters == has_other_voters &&
-        probe->keeps_data == keeps_data) {
+        probe->keeps_data == keeps_data && !node->context.has_mixed_voters) {
         return;
     }
     log_differences(node, peer, has_other_voters && (differs || !tells), keeps_data, out);
@@ -240,7 +288,8 @@ bool
 orr_node_has_unlike_member(const OrrNode *node)
 {
     /* Without the extensions of the bus, a node learns no settings of others. */
-    return !node->config.settings.bus_extensions || has_unlike_member(node, true);
+    return !node->config.settings.bus_extensions || has_unlike_member(node, true) ||
+           orr_node_has_mixed_voters(node);
 }
 
 static bool
@@ -293,10 +342,10 @@ orr_node_unaware_successor(const OrrNode *node)
 
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
-        bool is_mate = member->shard == members->self->shard;
-        bool knows_later_epoch = is_mate && member->shard_epoch > member->shard->epoch;
+        bool knows_later_epoch =
+            member->shard == members->self->shard && member->shard_epoch > member->shard->epoch;
 
-        if ((is_mate || orr_node_may_lose_data(node)) && is_other_with_data(node, member) &&
+        if (is_other_with_data(node, member) &&
             (member->probe.settings_answers < CONFIRMING_ANSWERS || knows_later_epoch)) {
             return member;
         }

@@ -19,6 +19,9 @@ void orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage 
 /* True if some member may be no cache, or may count other voters. Its shard may have data that
  * must not be lost, or a lease from a majority that this node does not recognise. */
 bool orr_node_has_unlike_member(const OrrNode *node);
+/* True if some member may count other voters, as this node or a member that answers knows. The
+ * claims that one majority stores then need not end the leases of another. */
+bool orr_node_has_mixed_voters(const OrrNode *node);
 /* True if a member that can own slots runs 0.1.0 or 0.2.0. A member that has been silent since
  * this node's start counts, too, unless all had a later release before that start. */
 bool orr_node_has_old_member(const OrrNode *node);
@@ -31,10 +34,10 @@ OrrMember *orr_node_unaware_heir(const OrrNode *node);
 void orr_node_tell_heirs(OrrNode *node, OrrEffects *out);
 
 /* True after a start with another `voters`, until orr_node_end_voters_change(). The node has no
- * majority meanwhile: the other members of its shard may still count the previous voters. */
+ * majority meanwhile: the other members may still count the previous voters. */
 bool orr_node_is_changing_voters(const OrrNode *node);
 /* A member that could take this node's slots, and has not heard its settings or knows a later
- * primary; or NULL. These are the other members of its shard, and in a cache all members. */
+ * primary; or NULL. */
 const OrrMember *orr_node_unaware_successor(const OrrNode *node);
 /* The next commit of STATE stores the present value of `voters`. */
 void orr_node_end_voters_change(OrrNode *node);

@@ -17,7 +17,8 @@ typedef struct OrrSaved {
         uint64_t saved; /* The disk has so many of these changes. */
         bool failed;
     } needed;
-    bool has_lww_member;     /* The state file has this value; see merging_members.c. */
+    bool has_lww_member; /* The state file has this value; see merging_members.c. */
+    bool has_peers; /* STATE says that there are other members, although it counts one voter. */
     bool lacks_assignment;   /* The disk lacks the map of orr_node_save_assignment(). */
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */

@@ -11,7 +11,8 @@
  *
  * Under lww all members accept writes without a lease. So each waits for all members of the
  * other shards, and without a limit: a dead one may start again behind a cut. That holds under
- * raft, too.
+ * raft, too. The wait is the same while members count different voters, because two majorities
+ * then need have no voter in common.
  *
  * The hold is stored, so it outlasts a restart. The other members of the shard cannot tell an
  * added slot from one that has moved. So they hold all that it gains, until their primary
@@ -19,6 +20,7 @@
 #include "base/like.h"
 #include "election/epoch_vote/lease.h"
 #include "election/kinds.h"
+#include "node/cluster/other_settings.h"
 #include "node/epoch_vote/kind.h"
 #include "node/moves/ranges/range.h"
 #include "slotmap/runs.h"
@@ -46,13 +48,14 @@ was_dead_after_claim(const OrrNode *node, const OrrMember *member)
 }
 
 static bool
-may_be_rival(const OrrNode *node, const OrrMember *member)
+may_be_rival(const OrrNode *node, const OrrMember *member, bool has_mixed_voters)
 {
-    bool merges = node->era.kind->merges || orr_member_may_merge(member);
-    bool is_gone = !merges && was_dead_after_claim(node, member);
+    bool evades_voters =
+        has_mixed_voters || node->era.kind->merges || orr_member_may_merge(member);
+    bool is_gone = !evades_voters && was_dead_after_claim(node, member);
     bool may_serve =
         member->shard != orr_node_self(node)->shard &&
-        (orr_member_is_primary(member) || (merges && member->role != ORR_ROLE_WITNESS));
+        (orr_member_is_primary(member) || (evades_voters && member->role != ORR_ROLE_WITNESS));
     /* Other voters could elect a replica that takes the slot for one of its own shard. */
     bool votes = node->coordinator->decides_alone(node) && member != orr_node_self(node) &&
                  node->config.settings.voters == ORR_VOTERS_ALL && orr_node_is_primary(node);
@@ -89,9 +92,10 @@ static bool
 has_rival(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
+    bool has_mixed_voters = orr_node_has_mixed_voters(node);
 
     for (size_t i = 0; i < members->count; i++) {
-        if (may_be_rival(node, members->list[i]) ||
+        if (may_be_rival(node, members->list[i], has_mixed_voters) ||
             may_serve_forgotten(node, members->list[i])) {
             return true;
         }
@@ -450,8 +454,8 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     if (node->slots.added.count == 0) {
         return;
     }
-    if (orr_added_meets_lww(node) || (!has_lease && !orr_fence_is_short(node->role.fence)) ||
-        !is_stored_by_majority(node)) {
+    if (orr_added_meets_lww(node) || orr_node_has_mixed_voters(node) ||
+        (!has_lease && !orr_fence_is_short(node->role.fence)) || !is_stored_by_majority(node)) {
         restart_wait(node);
     }
     if (orr_vote_state(node)->added_stored_at == 0 && is_stored_by_majority(node)) {

@@ -173,7 +173,8 @@ knows_as_many(const OrrNode *node)
                !(bonds_of(node)->lacked_members && orr_node_lacks_own_primary(node));
     }
     if (orr_slotmap_version(node->context.slotmap) == 0 &&
-        (!orr_node_is_alone(node) || orr_node_has_other_seeds(node))) {
+        (!orr_node_is_alone(node) || orr_node_has_lost_peers(node) ||
+         orr_node_has_other_seeds(node))) {
         return false; /* The voter was another node. */
     }
     for (size_t i = 0; i < members->shard_count && known < members->voters_once; i++) {
@@ -408,6 +409,7 @@ orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
     }
     if (moment != ORR_STORE_STILL) {
         save_voters(node, in_time, out);
+        orr_node_save_has_peers(node, out);
         save_departures(node, in_time, out);
         save_claims(node, in_time, out);
     }

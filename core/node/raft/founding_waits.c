@@ -118,11 +118,11 @@ find_gap(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
+    if (orr_raft_log_may_go_on(node) && members->count == 1) {
+        return ORR_FOUNDING_MEMBERS_UNKNOWN;
+    }
     if (node->consensus->saved.left_log != 0) {
         return ORR_FOUNDING_READY;
-    }
-    if (node->consensus->commit.has_others && members->count == 1) {
-        return ORR_FOUNDING_MEMBERS_UNKNOWN;
     }
     if (find_silent_seed(node) != NULL) {
         return ORR_FOUNDING_SEED_SILENT;

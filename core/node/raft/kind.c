@@ -158,6 +158,8 @@ leave_log(OrrNode *node, OrrEffects *out)
         orr_consensus_send(node, members->list[i], ORR_CONSENSUS_DISSOLVE, head, out);
     }
     self->saved.left_log = head.version;
+    self->commit.is_given_up = true;
+    orr_persist_raft_commit(node->persist, &self->commit);
     drop_log(node, out);
 }
 
@@ -642,7 +644,9 @@ orr_consensus_awaits_founder(const OrrNode *node)
 static bool
 is_stuck(const OrrNode *node)
 {
-    return orr_consensus_awaits_founder(node) || orr_consensus_awaits_answers(node);
+    return orr_consensus_awaits_founder(node) || orr_consensus_awaits_answers(node) ||
+           (orr_raft_log_may_go_on(node) &&
+            node->now.mono_ns >= node->consensus->log_seen_until);
 }
 
 static OrrTime

@@ -114,7 +114,8 @@ orr_raft_log_save_commit(OrrNode *node, OrrEffects *out)
         return; /* The next start must notice the loss, too. */
     }
     if (self->joined && index > (status.disk == self->commit.disk ? self->commit.index : 0)) {
-        self->commit = (OrrSavedCommit){status.disk, index, self->map->members->len > 1};
+        self->commit = (OrrSavedCommit){
+            .disk = status.disk, .index = index, .has_others = self->map->members->len > 1};
         orr_persist_raft_commit(node->persist, &self->commit);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
@@ -129,6 +130,14 @@ orr_raft_log_is_lost(const OrrNode *node)
         return self->saved.needs_log && node->context.rebooted && self->phase != ORR_PHASE_LOG;
     }
     return self->commit.has_others && self->commit.disk != self->log.raft->state.disk;
+}
+
+bool
+orr_raft_log_may_go_on(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+
+    return self->phase != ORR_PHASE_LOG && self->commit.has_others && !self->commit.is_given_up;
 }
 
 /* Files that were cut short, or come from a backup, count as damaged. */

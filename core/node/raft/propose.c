@@ -277,22 +277,35 @@ is_for_gossip(const OrrNode *node, const OrrMapChange *change)
 /* This node has seen a log, and has heard no majority since. So that log may go on behind a
  * cut, and only the subject would obey a FORGET that gossip spreads. */
 static bool
-forgets_behind_cut(const OrrNode *node, const OrrMapChange *change)
+is_behind_cut(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
     OrrTime until = node->consensus->log_seen_until;
     uint32_t heard = 1;
 
-    if (change->type != ORR_MAP_FORGET || (change->flags & ORR_MAP_LOST) != 0 || until == 0) {
-        return false;
-    }
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
         heard += member != members->self && orr_member_counts(member) &&
                  member->probe.answered > until - node->config.settings.node_timeout_ns;
     }
-    return heard <= members->counting / 2;
+    return until != 0 && heard <= members->counting / 2;
+}
+
+/* A node that has lost its log does not know the present voters. If it forgot them, it would
+ * found a second log. */
+static const char *
+find_objection_to_forget(const OrrNode *node, const OrrMapChange *change)
+{
+    if (change->type != ORR_MAP_FORGET || (change->flags & ORR_MAP_LOST) != 0 ||
+        !node->consensus->saved.needs_log || !is_for_gossip(node, change)) {
+        return NULL;
+    }
+    if (orr_raft_log_may_go_on(node)) {
+        return "TRYAGAIN This node has lost its Raft log. Ask a node that has it; if none has, "
+               "use CLUSTER FORGET-LOST";
+    }
+    return is_behind_cut(node) ? ERROR_NOT_JOINED : NULL;
 }
 
 void
@@ -301,9 +314,9 @@ orr_consensus_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out
     const char *error;
     OrrLogRequest *request;
 
-    if (is_for_gossip(node, change) && node->consensus->saved.needs_log &&
-        forgets_behind_cut(node, change)) {
-        orr_map_answer(node, change, ERROR_NOT_JOINED);
+    error = find_objection_to_forget(node, change);
+    if (error != NULL) {
+        orr_map_answer(node, change, error);
         return;
     }
     give_up_founder(node, change, out);
