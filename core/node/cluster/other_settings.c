@@ -87,9 +87,7 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     set_bits(node, HAS_OTHER_VOTERS,
              (is_doubtful ? HAS_OTHER_VOTERS : 0) |
                  (is_doubtful || !orr_node_may_lose_data(node) ? HAS_UNLIKE_MEMBER : 0));
-    node->context.has_mixed_voters =
-        is_doubtful || (!has_log && (saved->settings & HAS_MIXED_VOTERS) != 0);
-    set_bits(node, HAS_MIXED_VOTERS, node->context.has_mixed_voters ? HAS_MIXED_VOTERS : 0);
+    node->context.has_mixed_voters = !has_log && (saved->settings & HAS_MIXED_VOTERS) != 0;
     if ((saved->settings == 0 && saved->voters > 0) || !node->config.settings.bus_extensions) {
         set_bits(node, HAS_OLD_MEMBER, HAS_OLD_MEMBER);
     }
@@ -128,12 +126,12 @@ note_release(OrrNode *node, const OrrMember *peer, OrrEffects *out)
 }
 
 /* A member that has been silent since this node's start counts as unlike if some member was so
- * before that start. */
+ * before that start, or if others report a difference. */
 static bool
-has_unlike_member(const OrrNode *node, bool needs_slots)
+has_unlike_member(const OrrNode *node, bool needs_slots, bool is_rumoured)
 {
     const OrrMembers *members = node->context.members;
-    bool was_unlike = (node->saved.settings & HAS_UNLIKE_MEMBER) != 0;
+    bool was_unlike = is_rumoured || (node->saved.settings & HAS_UNLIKE_MEMBER) != 0;
 
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
@@ -148,22 +146,34 @@ has_unlike_member(const OrrNode *node, bool needs_slots)
     return false;
 }
 
-/* A member that has been silent since this node's start may be the one that differed. */
+/* `if_silent` stands for the members that have not spoken since this node's start. */
 static bool
-may_count_other_voters(const OrrNode *node, const OrrMember *member)
-{
-    return is_other_with_data(node, member) && !node->context.members->voters_named &&
-           (member->probe.has_told_settings ? member->probe.has_other_voters
-                                            : (node->saved.settings & HAS_MIXED_VOTERS) != 0);
-}
-
-static bool
-knows_mixed_voters(const OrrNode *node)
+has_member_with_other_voters(const OrrNode *node, bool if_silent)
 {
     const OrrMembers *members = node->context.members;
 
-    for (size_t i = 0; node->context.has_mixed_voters && i < members->count; i++) {
-        if (may_count_other_voters(node, members->list[i])) {
+    for (size_t i = 0; i < members->count && !members->voters_named; i++) {
+        const OrrProbe *probe = &members->list[i]->probe;
+
+        if ((probe->has_told_settings ? probe->has_other_voters : if_silent) &&
+            is_other_with_data(node, members->list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A newcomer may never have heard the member that differs. */
+static bool
+hears_of_mixed_voters(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->probe.has_mixed_voters && orr_member_counts(member) &&
+            orr_member_answers(member)) {
             return true;
         }
     }
@@ -173,28 +183,20 @@ knows_mixed_voters(const OrrNode *node)
 bool
 orr_node_has_mixed_voters(const OrrNode *node)
 {
-    const OrrMembers *members = node->context.members;
-
-    for (size_t i = 0; i < members->count && !members->voters_named; i++) {
-        const OrrMember *member = members->list[i];
-
-        if (may_count_other_voters(node, member) ||
-            (member->probe.has_mixed_voters && orr_member_counts(member) &&
-             orr_member_answers(member))) {
-            return true;
-        }
-    }
-    return false;
+    return has_member_with_other_voters(node, (node->saved.settings & HAS_MIXED_VOTERS) != 0 ||
+                                                  hears_of_mixed_voters(node));
 }
 
 static void
 store_differences(OrrNode *node, OrrEffects *out)
 {
     unsigned mask = HAS_OTHER_VOTERS | HAS_UNLIKE_MEMBER | HAS_MIXED_VOTERS;
-    bool has_unlike = !orr_node_may_lose_data(node) || has_unlike_member(node, false);
+    bool has_unlike = !orr_node_may_lose_data(node) || has_unlike_member(node, false, false);
     unsigned bits = has_unlike ? HAS_UNLIKE_MEMBER : 0;
 
-    node->context.has_mixed_voters = knows_mixed_voters(node);
+    node->context.has_mixed_voters =
+        node->context.has_mixed_voters &&
+        has_member_with_other_voters(node, (node->saved.settings & HAS_MIXED_VOTERS) != 0);
     bits |= node->context.has_mixed_voters ? HAS_MIXED_VOTERS : 0;
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
@@ -288,8 +290,8 @@ bool
 orr_node_has_unlike_member(const OrrNode *node)
 {
     /* Without the extensions of the bus, a node learns no settings of others. */
-    return !node->config.settings.bus_extensions || has_unlike_member(node, true) ||
-           orr_node_has_mixed_voters(node);
+    return !node->config.settings.bus_extensions ||
+           has_unlike_member(node, true, hears_of_mixed_voters(node));
 }
 
 static bool
