@@ -104,10 +104,57 @@ has_left(const SimWorld *world, const OrrId *id)
     return node != SIM_ROSTER_NONE && world->hosts[node].left;
 }
 
+static void
+add_id(GPtrArray *words, const OrrId *id)
+{
+    g_autofree char *hex = hex_of(id);
+
+    if (!g_ptr_array_find_with_equal_func(words, hex, g_str_equal, NULL)) {
+        g_ptr_array_add(words, g_steal_pointer(&hex));
+    }
+}
+
+static void
+send_forget_lost(SimWorld *world, SimHost *host, GPtrArray *ids)
+{
+    g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
+
+    g_ptr_array_add(words, g_strdup("CLUSTER"));
+    g_ptr_array_add(words, g_strdup("FORGET-LOST"));
+    for (guint i = 0; i < ids->len; i++) {
+        g_ptr_array_add(words, g_strdup(ids->pdata[i]));
+    }
+    g_ptr_array_add(words, g_strdup("ACCEPT-LOSS"));
+    sim_operator_send(world, host, (const char *const *)words->pdata, words->len);
+}
+
+/* The node may have dropped the tombstone of an id that still counts as a voter. It accepts
+ * such ids only if it has one, so they go into a second attempt. */
+static void
+give_up_old_ids(SimWorld *world, SimHost *host, GPtrArray *ids)
+{
+    guint listed = ids->len;
+
+    if (listed > 0) {
+        send_forget_lost(world, host, ids);
+    }
+    for (size_t i = 0; sim_roster_old_id(world->names, i) != NULL; i++) {
+        add_id(ids, sim_roster_old_id(world->names, i));
+    }
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (world->hosts[i].left) {
+            add_id(ids, sim_roster_id(world->names, SIM_ROSTER_NODE, i));
+        }
+    }
+    if (ids->len > listed) {
+        send_forget_lost(world, host, ids);
+    }
+}
+
 void
 sim_operator_forget_old_ids(SimWorld *world, SimHost *host, bool as_lost)
 {
-    g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) ids = g_ptr_array_new_with_free_func(g_free);
     OrrMemberView member;
 
     for (size_t i = 0; sim_host_runs(host) && sim_host_member(host, i, &member) == ORR_OK;
@@ -116,22 +163,15 @@ sim_operator_forget_old_ids(SimWorld *world, SimHost *host, bool as_lost)
 
         if (as_lost ? is_old || has_left(world, &member.id)
                     : is_old && member.state != ORR_MEMBER_FORGOTTEN) {
-            g_ptr_array_add(words, hex_of(&member.id));
+            add_id(ids, &member.id);
         }
     }
-    /* The node may have dropped the tombstone of an id that still counts as a voter. */
-    if (as_lost && words->len == 0 && sim_roster_last_old(world->names) != NULL) {
-        g_ptr_array_add(words, hex_of(sim_roster_last_old(world->names)));
-    }
-    if (as_lost && words->len > 0) {
-        g_ptr_array_insert(words, 0, g_strdup("CLUSTER"));
-        g_ptr_array_insert(words, 1, g_strdup("FORGET-LOST"));
-        g_ptr_array_add(words, g_strdup("ACCEPT-LOSS"));
-        sim_operator_send(world, host, (const char *const *)words->pdata, words->len);
+    if (as_lost) {
+        give_up_old_ids(world, host, ids);
         return;
     }
-    for (guint i = 0; i < words->len; i++) {
-        const char *const forget[] = {"CLUSTER", "FORGET", words->pdata[i]};
+    for (guint i = 0; i < ids->len; i++) {
+        const char *const forget[] = {"CLUSTER", "FORGET", ids->pdata[i]};
 
         sim_operator_send(world, host, forget, G_N_ELEMENTS(forget));
     }

@@ -135,10 +135,9 @@ sim_roster_renew(SimRoster *names, uint32_t node, const OrrId *own)
 }
 
 const OrrId *
-sim_roster_last_old(const SimRoster *names)
+sim_roster_old_id(const SimRoster *names, size_t index)
 {
-    return names->old->len == 0 ? NULL
-                                : &g_array_index(names->old, Entry, names->old->len - 1).id;
+    return index < names->old->len ? &g_array_index(names->old, Entry, index).id : NULL;
 }
 
 static const char *

@@ -42,8 +42,8 @@ uint32_t sim_roster_find(const SimRoster *names, SimRosterKind kind, const char 
 /* The node gets another id, which is returned: `own`, unless that is NULL. Its old id has no
  * number from now on. */
 const OrrId *sim_roster_renew(SimRoster *names, uint32_t node, const OrrId *own);
-/* Returns the id that was replaced last, or NULL. */
-const OrrId *sim_roster_last_old(const SimRoster *names);
+/* Returns one of the ids that were replaced, or NULL past the last. */
+const OrrId *sim_roster_old_id(const SimRoster *names, size_t index);
 bool sim_roster_is_old(const SimRoster *names, const OrrId *id);
 /* An OrrNameFunc; `context` is a SimRoster. Unknown ids are written as 8 hex digits. */
 void sim_roster_format(const OrrId *id, char *text, size_t size, void *context);

@@ -5,6 +5,7 @@
  * reach: without one it would change nothing but names. That holds for replicas, too: behind a
  * cut one may have become primary, and a voter, meanwhile. FORGET-LOST is the way out
  * where that majority will never come back. */
+#include "membership/members.h"
 #include "node/base/coordinator.h"
 #include "node/clients/quiesce.h"
 #include "node/cluster/other_settings.h"
@@ -219,27 +220,95 @@ is_named(const OrrCommandContext *context, size_t end, const OrrId *id)
     return false;
 }
 
-/* Voters that do not answer and are not given up: the operator may not know of them. */
+typedef struct Unnamed {
+    const OrrCommandContext *context;
+    size_t end; /* The named ids end before this word. */
+    GString *ids;
+    size_t count;
+} Unnamed;
+
+/* Returns true if the node neither answers nor is named. */
+static bool
+note_unnamed(Unnamed *unnamed, const OrrMembers *members, const OrrId *id)
+{
+    const OrrMember *member = orr_members_find(members, id);
+
+    if ((member != NULL && answers(members, member, NULL)) ||
+        is_named(unnamed->context, unnamed->end, id)) {
+        return false;
+    }
+    if (unnamed->count++ < NAMED_MAX) {
+        append_id(unnamed->ids, id);
+    }
+    return true;
+}
+
+/* A voter that was forgotten behind a cut may have a majority there. */
+static void
+find_silent_voters(Unnamed *unnamed, const OrrMembers *members)
+{
+    for (size_t i = 0; i < members->voters; i++) {
+        (void)note_unnamed(unnamed, members, &members->grants[i].voter->id);
+    }
+    for (size_t i = 0; i < members->departed_count; i++) {
+        const OrrId *id = &members->departed[i].id;
+        const OrrShard *shard = orr_members_index_shard(members, id);
+
+        if (orr_members_vote_in_person(members)) {
+            (void)note_unnamed(unnamed, members, id);
+        } else if (shard != NULL && shard->epoch > 0) {
+            (void)note_unnamed(unnamed, members, &shard->primary);
+        }
+    }
+}
+
+/* Returns true if silent replicas may have replaced a majority of the voters behind a cut. */
+static bool
+find_silent_successors(Unnamed *unnamed, const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t shards = 0;
+
+    if (orr_members_vote_in_person(members)) {
+        return false;
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        size_t before = unnamed->count;
+
+        for (const OrrMember *mate = members->shards[i]->mates;
+             mate != NULL && members->shards[i]->seated; mate = mate->next_mate) {
+            if (orr_member_counts(mate) && mate->role != ORR_ROLE_WITNESS &&
+                !orr_detector_process_dead(node->detector, mate)) {
+                (void)note_unnamed(unnamed, members, &mate->id);
+            }
+        }
+        shards += unnamed->count > before;
+    }
+    return 2 * shards > members->seat_count;
+}
+
+/* The operator may not know of some nodes that could still decide without this one. */
 static bool
 names_all(OrrCommandContext *context, size_t end)
 {
-    const OrrMembers *members = orr_command_node(context)->context.members;
-    g_autoptr(GString) text = g_string_new("ERR These voters do not answer either. Bring them "
-                                           "back, or name all that are lost:");
-    size_t missing = 0;
+    const OrrNode *node = orr_command_node(context);
+    g_autoptr(GString) text = g_string_new(NULL);
+    Unnamed unnamed = {context, end, text, 0};
 
-    for (size_t i = 0; i < members->voters && missing < NAMED_MAX; i++) {
-        const OrrMember *voter = members->grants[i].voter;
-
-        if (!answers(members, voter, NULL) && !is_named(context, end, &voter->id)) {
-            append_id(text, &voter->id);
-            missing++;
-        }
+    find_silent_voters(&unnamed, node->context.members);
+    if (unnamed.count > 0) {
+        g_string_prepend(text,
+                         "ERR These voters do not answer either. Bring them back, or name "
+                         "all that are lost:");
+    } else if (find_silent_successors(&unnamed, node)) {
+        g_string_prepend(text,
+                         "ERR These replicas do not answer either, and may have taken over "
+                         "behind a cut. Bring them back, or name all that are lost:");
+    } else {
+        return true;
     }
-    if (missing > 0) {
-        orr_reply_error(context->reply, text->str);
-    }
-    return missing == 0;
+    orr_reply_error(context->reply, text->str);
+    return false;
 }
 
 /* A voter may still count when its tombstone has expired, or when the node has stored only the
