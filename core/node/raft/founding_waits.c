@@ -118,7 +118,8 @@ find_gap(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    if (orr_raft_log_may_go_on(node) && members->count == 1) {
+    if (orr_raft_log_may_go_on(node) && !node->consensus->commit.is_given_up &&
+        members->count == 1) {
         return ORR_FOUNDING_MEMBERS_UNKNOWN;
     }
     if (node->consensus->saved.left_log != 0) {
@@ -239,6 +240,9 @@ wait_reason(const OrrNode *node, OrrFoundingObstacle obstacle)
     }
     if (orr_node_has_foreign_address(node)) {
         return "a start without `slots`: another cluster has a member at this address";
+    }
+    if (obstacle == ORR_FOUNDING_MEMBER_SILENT && orr_raft_log_may_go_on(node)) {
+        return "an answer from every member; give up the dead ones with FORGET-LOST";
     }
     if (obstacle == ORR_FOUNDING_READY && may_have_lost_log(node)) {
         return "two heartbeats, in which members of an earlier cluster can reach this node";

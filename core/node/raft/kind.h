@@ -407,7 +407,7 @@ void orr_raft_log_fetch(OrrNode *node, const OrrMember *peer);
 void orr_raft_log_save_commit(OrrNode *node, OrrEffects *out);
 /* True if STATE belongs to other files of the log than the node has. */
 bool orr_raft_log_is_lost(const OrrNode *node);
-/* True if this node has lost a log that its other members may still run. */
+/* True if this node has lost or given up a log that its other members may still run. */
 bool orr_raft_log_may_go_on(const OrrNode *node);
 /* True if the disk of this node takes no entries. */
 bool orr_raft_log_is_blocked(const OrrNode *node);

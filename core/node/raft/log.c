@@ -137,7 +137,7 @@ orr_raft_log_may_go_on(const OrrNode *node)
 {
     const OrrConsensus *self = node->consensus;
 
-    return self->phase != ORR_PHASE_LOG && self->commit.has_others && !self->commit.is_given_up;
+    return self->phase != ORR_PHASE_LOG && self->commit.has_others;
 }
 
 /* Files that were cut short, or come from a backup, count as damaged. */

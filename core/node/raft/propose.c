@@ -292,7 +292,7 @@ is_behind_cut(const OrrNode *node)
     return until != 0 && heard <= members->counting / 2;
 }
 
-/* A node that has lost its log does not know the present voters. If it forgot them, it would
+/* A node without its log does not know the present voters. If it forgot them, it would
  * found a second log. */
 static const char *
 find_objection_to_forget(const OrrNode *node, const OrrMapChange *change)
@@ -302,7 +302,8 @@ find_objection_to_forget(const OrrNode *node, const OrrMapChange *change)
         return NULL;
     }
     if (orr_raft_log_may_go_on(node)) {
-        return "TRYAGAIN This node has lost its Raft log. Ask a node that has it; if none has, "
+        return "TRYAGAIN This node no longer has its Raft log. Ask a node that has it; if none "
+               "has, "
                "use CLUSTER FORGET-LOST";
     }
     return is_behind_cut(node) ? ERROR_NOT_JOINED : NULL;
