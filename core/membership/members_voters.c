@@ -17,8 +17,9 @@
  * To know a change, a voter must know the same primaries, too. The previous voters may have
  * elected one, and a majority of the present voters need not include any of them.
  *
- * A shard that loses its vote and gets it back is a new voter, even if the first change is not
- * settled here. Other nodes may have settled it, and count their majority without that shard.
+ * A shard or member that loses its vote and gets it back is a new voter, even if the first
+ * change is not settled here. Other nodes may have settled it, and count their majority without
+ * that voter.
  *
  * Source: Ongaro, "Consensus: Bridging Theory and Practice", section 4.3 (joint consensus);
  * departure: there is no leader, so nothing orders the changes. Those that were settled are in
@@ -92,7 +93,7 @@ orr_members_vote_begins(OrrMembers *members, const OrrId *id, const OrrMember *h
 {
     uint32_t at = find_departed(members, id);
     bool before = at < members->departed_count && members->departed[at].before;
-    bool fresh = notes_new_voters(members) && !(before && all_vote(members)) &&
+    bool fresh = notes_new_voters(members) &&
                  (members->seats_watched || (holder != NULL && holder->probe.new_voter));
 
     if (members->voters_named) {

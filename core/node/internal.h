@@ -45,6 +45,7 @@
 #include "node/clients/forwards.h"
 #include "node/cluster/facts.h"
 #include "node/cluster/leave.h"
+#include "node/cluster/lost_config.h"
 #include "node/cluster/meet.h"
 #include "node/cluster/relief.h"
 #include "node/cluster/restored.h"

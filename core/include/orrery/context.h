@@ -100,7 +100,8 @@ typedef struct OrrContext {
     OrrTime new_seat_until; /* Leases from before this shard had a vote may last until then. */
     uint8_t restore_stage;  /* It is 0 unless the node's files may be an old copy. */
     OrrTime joined_ns;      /* `may_be_wiped` was set at this time. */
-    bool has_mixed_voters;  /* Some member may count other voters than this node. */
+    bool has_shrunk; /* It has lost no list of members, and has once known more of them. */
+    bool has_mixed_voters; /* Some member may count other voters than this node. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -397,15 +397,13 @@ orr_persist_has_other_hash_slots(const OrrPersist *persist)
 void
 orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit)
 {
-    uint8_t text[18];
+    uint8_t text[25];
     OrrWriter writer = {text, 0};
 
     orr_put_u64(&writer, commit->disk);
     orr_put_u64(&writer, commit->index);
     orr_put_u8(&writer, commit->has_others);
-    if (commit->is_given_up) {
-        orr_put_u8(&writer, 1);
-    }
+    orr_put_u64(&writer, commit->log_id);
     set(persist->state, TAG_RAFT_COMMIT, text, writer.used);
 }
 
@@ -422,9 +420,17 @@ orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one)
 }
 
 void
-orr_persist_has_peers(OrrPersist *persist, bool has_some)
+orr_persist_member_count(OrrPersist *persist, OrrMemberCount count)
 {
-    set(persist->state, TAG_HAS_PEERS, &(uint8_t){1}, has_some ? 1 : 0);
+    uint8_t text[6];
+    OrrWriter writer = {text, 0};
+
+    orr_put_u32(&writer, count.members);
+    orr_put_u8(&writer, count.has_shrunk);
+    orr_put_u8(&writer, count.is_incomplete);
+    if (count.members > 0) {
+        set(persist->state, TAG_MEMBER_COUNT, text, writer.used);
+    }
 }
 
 void

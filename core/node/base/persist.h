@@ -36,11 +36,18 @@ typedef enum OrrPlanValue {
 
 /* A copy of what the Raft files hold. These cannot show that they have lost their end. */
 typedef struct OrrSavedCommit {
-    uint64_t disk;    /* OrrRaftStatus.disk; 0: the node has stored no commit */
-    uint64_t index;   /* That disk has the committed entries up to here. */
-    bool has_others;  /* The log has other members. */
-    bool is_given_up; /* An operator has dissolved that log. */
+    uint64_t disk;   /* OrrRaftStatus.disk; 0: the node has stored no commit */
+    uint64_t index;  /* That disk has the committed entries up to here. */
+    bool has_others; /* The log has other members. */
+    uint64_t log_id;
 } OrrSavedCommit;
+
+/* What STATE says about the list of members in CONFIG; see lost_config.c. */
+typedef struct OrrMemberCount {
+    uint32_t members;   /* 0: the node has stored no number */
+    bool has_shrunk;    /* The number has once been greater. */
+    bool is_incomplete; /* The node has lost the list, and has not found all members again. */
+} OrrMemberCount;
 
 /* What STATE held. `found` is false at the first boot of all. */
 typedef struct OrrSavedState {
@@ -74,10 +81,10 @@ typedef struct OrrSavedState {
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool left_no_writes;   /* Its shard then had all its data. */
     bool lacks_seed;       /* See OrrMeets. */
-    bool has_peers;        /* See OrrSaved. */
     bool has_old_strays;   /* See OrrStrays. */
     OrrId next_primary;    /* See OrrShardChange. */
     OrrSavedCommit commit;
+    OrrMemberCount counted;
     bool is_torn; /* STATE ends in bytes that a power cut or damage has made unreadable. */
     bool has_lww_member;   /* A member of another shard may run lww. */
     bool follows_raft;     /* It runs Raft without the setting, because its cluster does. */
@@ -115,7 +122,7 @@ void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit);
 void orr_persist_old_strays(OrrPersist *persist, bool may_have);
 void orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one);
-void orr_persist_has_peers(OrrPersist *persist, bool has_some);
+void orr_persist_member_count(OrrPersist *persist, OrrMemberCount count);
 void orr_persist_settings(OrrPersist *persist, uint8_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);

@@ -40,7 +40,7 @@ enum {
     TAG_LAST_LED = 31,
     TAG_LEFT_NO_WRITES = 32,
     TAG_NEXT_PRIMARY = 33,
-    TAG_HAS_PEERS = 34,
+    TAG_MEMBER_COUNT = 34,
     TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */

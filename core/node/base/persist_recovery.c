@@ -23,8 +23,20 @@ read_commit(const OrrPersist *persist)
     commit.disk = orr_take_u64(&reader);
     commit.index = orr_take_u64(&reader);
     commit.has_others = orr_take_u8(&reader) != 0;
-    commit.is_given_up = orr_take_u8(&reader) != 0;
+    commit.log_id = orr_take_u64(&reader);
     return commit;
+}
+
+static OrrMemberCount
+read_member_count(const OrrPersist *persist)
+{
+    OrrReader reader = value_of(persist->state, TAG_MEMBER_COUNT);
+    OrrMemberCount count;
+
+    count.members = orr_take_u32(&reader);
+    count.has_shrunk = orr_take_u8(&reader) != 0;
+    count.is_incomplete = orr_take_u8(&reader) != 0;
+    return count;
 }
 
 static void
@@ -87,12 +99,12 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
     saved->left_no_writes = value_of(persist->state, TAG_LEFT_NO_WRITES).rest.size > 0;
     saved->lacks_seed = value_of(persist->state, TAG_LACKS_SEED).rest.size > 0;
-    saved->has_peers = value_of(persist->state, TAG_HAS_PEERS).rest.size > 0;
     /* Earlier releases store no end of the log with the life. */
     saved->has_old_strays = value_of(persist->state, TAG_OLD_STRAYS).rest.size > 0 ||
                             (!life.failed && life.rest.size == 0);
     saved->follows_raft = value_of(persist->state, TAG_FOLLOWS_RAFT).rest.size > 0;
     saved->commit = read_commit(persist);
+    saved->counted = read_member_count(persist);
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);
     saved->data = read_owner(persist);

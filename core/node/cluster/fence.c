@@ -481,7 +481,7 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         return "its directory is a copy, and a member has not answered";
     }
     if (has_lost_lww_peers(node)) {
-        return "has lost its list of members, and none has answered";
+        return "has lost its list of members, and some are still missing";
     }
     if (of_kind != NULL) {
         return of_kind;

@@ -204,6 +204,10 @@ store_differences(OrrNode *node, OrrEffects *out)
             bits |= HAS_OTHER_VOTERS;
         }
     }
+    if (orr_node_misses_members(node)) { /* A missing member may be the one that differs. */
+        bits |= node->saved.settings & mask;
+        node->context.has_mixed_voters = (bits & HAS_MIXED_VOTERS) != 0;
+    }
     if (bits != (node->saved.settings & mask)) {
         set_bits(node, mask, bits);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
@@ -290,7 +294,7 @@ bool
 orr_node_has_unlike_member(const OrrNode *node)
 {
     /* Without the extensions of the bus, a node learns no settings of others. */
-    return !node->config.settings.bus_extensions ||
+    return !node->config.settings.bus_extensions || orr_node_misses_members(node) ||
            has_unlike_member(node, true, hears_of_mixed_voters(node));
 }
 

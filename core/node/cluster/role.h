@@ -6,8 +6,6 @@
 #include <orrery/members.h>
 #include <orrery/node.h>
 
-#include "node/base/persist.h"
-
 struct OrrMapChange;
 
 /* Why a primary does not serve. The trace prints the name. */
@@ -133,15 +131,6 @@ bool orr_node_awaits_fuller_replica(const OrrNode *node);
 /* True while it knows only itself, but owns a part of the slots as one among others. */
 bool orr_node_is_part_of_more(const OrrNode *node);
 bool orr_node_knows_minority(const OrrNode *node);
-/* Call it at the start, when the members are restored. */
-void orr_node_check_config(OrrNode *node, const OrrSavedState *saved);
-void orr_node_save_has_peers(OrrNode *node, OrrEffects *out);
-/* True if STATE counts voters whose slots, or half of whom, this node has not found again since
- * its start. Its CONFIG file was lost, damaged or old. */
-bool orr_node_has_lost_map(const OrrNode *node);
-/* True if this node has restarted without CONFIG, has not compared its tables since, and may
- * have had peers. */
-bool orr_node_has_lost_peers(const OrrNode *node);
 /* The shard names a primary that is neither a known member nor a forgotten one. */
 bool orr_node_lacks_own_primary(const OrrNode *node);
 /* True while another process seems to run with the id of this node (facts.c). The voters would

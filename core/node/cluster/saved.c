@@ -149,8 +149,11 @@ on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
 bool
 orr_node_save_config(OrrNode *node, OrrEffects *out)
 {
-    return !(orr_node_is_alone(node) && orr_node_has_lost_peers(node)) &&
-           orr_persist_config(node->persist, &node->context, node->now.mono_ns, out);
+    if (orr_node_is_alone(node) && orr_node_has_lost_peers(node)) {
+        return false;
+    }
+    orr_node_save_member_count(node, out);
+    return orr_persist_config(node->persist, &node->context, node->now.mono_ns, out);
 }
 
 void

@@ -4,6 +4,8 @@
 
 #include <orrery/node.h>
 
+#include "node/base/persist.h"
+
 typedef struct OrrSaved {
     struct {
         uint64_t saving;  /* the last that was given to the disk */
@@ -18,7 +20,8 @@ typedef struct OrrSaved {
         bool failed;
     } needed;
     bool has_lww_member; /* The state file has this value; see merging_members.c. */
-    bool has_peers; /* STATE says that there are other members, although it counts one voter. */
+    OrrMemberCount counted;
+    size_t old_tombstones;   /* At a start without CONFIG, STATE had this many. */
     bool lacks_assignment;   /* The disk lacks the map of orr_node_save_assignment(). */
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */

@@ -158,7 +158,7 @@ orr_copies_contact(const OrrNode *node, const OrrShard *shard)
     /* This node assumes that the others are set as it is. Replicas that are set to async accept
      * no writes, and would send a client to each other. */
     if (!orr_replication_kind(&node->config.settings)->merges ||
-        (shard == self->shard && !node->era.kind->merges) ||
+        (shard == self->shard && (!node->era.kind->merges || orr_node_has_lost_peers(node))) ||
         (primary != NULL && can_be_reached(node, primary))) {
         return primary;
     }

@@ -455,6 +455,7 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
         return;
     }
     if (orr_added_meets_lww(node) || orr_node_has_mixed_voters(node) ||
+        orr_node_misses_members(node) ||
         (!has_lease && !orr_fence_is_short(node->role.fence)) || !is_stored_by_majority(node)) {
         restart_wait(node);
     }

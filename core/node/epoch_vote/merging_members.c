@@ -57,5 +57,7 @@ orr_merging_members_settle(OrrNode *node, OrrEffects *out)
             node->context.misses_lww |= member->state == ORR_MEMBER_FAILED;
         }
     }
-    orr_node_save_lww_member(node, has_lww_member, out);
+    if (has_lww_member || !orr_node_misses_members(node)) {
+        orr_node_save_lww_member(node, has_lww_member, out);
+    }
 }

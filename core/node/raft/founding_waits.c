@@ -71,6 +71,9 @@ orr_founding_own_obstacle(const OrrNode *node)
     if (self->phase == ORR_PHASE_AGREED || node->role.forgotten) { /* ONE_AT_A_TIME */
         return ORR_FOUNDING_BUSY;
     }
+    if (orr_raft_log_may_go_on(node) && orr_node_has_lost_peers(node)) {
+        return ORR_FOUNDING_MEMBERS_UNKNOWN;
+    }
     if (!self->saved.needs_log &&
         (node->role.claim.pending || awaits_electors(node) ||
          node->proposals.undecided->len > 0 || node->transit.holds != NULL ||
@@ -118,10 +121,6 @@ find_gap(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    if (orr_raft_log_may_go_on(node) && !node->consensus->commit.is_given_up &&
-        members->count == 1) {
-        return ORR_FOUNDING_MEMBERS_UNKNOWN;
-    }
     if (node->consensus->saved.left_log != 0) {
         return ORR_FOUNDING_READY;
     }
@@ -226,7 +225,7 @@ wait_reason(const OrrNode *node, OrrFoundingObstacle obstacle)
         [ORR_FOUNDING_DISK] = "a write to the disk",
         [ORR_FOUNDING_LOG_EXISTS] = "the log that other members have",
         [ORR_FOUNDING_MEMBERS_UNKNOWN] =
-            "a member of its lost log; if all are gone, add a node",
+            "the members of its lost log, or FORGET-LOST if the missing ones are gone",
         [ORR_FOUNDING_TOO_LARGE] =
             "a smaller map: a log begins with at most 4000 shards and 1 MiB",
         [ORR_FOUNDING_FORGOTTEN] =
@@ -262,8 +261,9 @@ orr_founding_wait_reason(const OrrNode *node)
         const OrrAddress *seed = find_silent_seed(node);
 
         orr_address_format_ip(seed, name);
-        return g_strdup_printf("%s, and %s port %u is no member that answers", reason, name,
-                               seed->port);
+        return g_strdup_printf("%s, and %s port %u is no member that answers: start it, forget "
+                               "it, or correct `seeds`",
+                               reason, name, seed->port);
     }
     if (obstacle == ORR_FOUNDING_MEMBER_SILENT) {
         orr_id_format(&find_absent_member(node)->id, name);

@@ -158,8 +158,6 @@ leave_log(OrrNode *node, OrrEffects *out)
         orr_consensus_send(node, members->list[i], ORR_CONSENSUS_DISSOLVE, head, out);
     }
     self->saved.left_log = head.version;
-    self->commit.is_given_up = true;
-    orr_persist_raft_commit(node->persist, &self->commit);
     drop_log(node, out);
 }
 
@@ -377,8 +375,8 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
                (log->flags & ORR_PULSE_LOG_ALONE) == 0) {
         orr_forks_note_other_log(
             node, peer,
-            "a member follows another Raft log: stop the nodes of one log, and run "
-            "CLUSTER FORGET-LOST at the others");
+            "a member follows another Raft log: stop the nodes of one log, and remove them "
+            "with CLUSTER FORGET or FORGET-LOST");
     }
 }
 

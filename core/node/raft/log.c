@@ -114,8 +114,8 @@ orr_raft_log_save_commit(OrrNode *node, OrrEffects *out)
         return; /* The next start must notice the loss, too. */
     }
     if (self->joined && index > (status.disk == self->commit.disk ? self->commit.index : 0)) {
-        self->commit = (OrrSavedCommit){
-            .disk = status.disk, .index = index, .has_others = self->map->members->len > 1};
+        self->commit =
+            (OrrSavedCommit){status.disk, index, self->map->members->len > 1, status.log_id};
         orr_persist_raft_commit(node->persist, &self->commit);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }

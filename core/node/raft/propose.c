@@ -309,6 +309,21 @@ find_objection_to_forget(const OrrNode *node, const OrrMapChange *change)
     return is_behind_cut(node) ? ERROR_NOT_JOINED : NULL;
 }
 
+/* A member that returns with that log is then told to leave it, too. */
+static void
+give_up_lost_log(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+
+    if (change->type == ORR_MAP_FORGET && (change->flags & ORR_MAP_LOST) != 0 &&
+        is_for_gossip(node, change) && orr_raft_log_may_go_on(node) &&
+        self->commit.log_id != 0) {
+        self->saved.left_log = self->commit.log_id;
+        orr_consensus_save(node);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
 void
 orr_consensus_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
@@ -321,6 +336,7 @@ orr_consensus_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out
         return;
     }
     give_up_founder(node, change, out);
+    give_up_lost_log(node, change, out);
     if (is_for_gossip(node, change) || is_local(change)) {
         orr_epoch_vote_coordinator.propose(node, change, out);
         return;
