@@ -13,6 +13,7 @@
 #define OTHERS "{anyone}{|| {anyone}| {anyone} {anyone}} except {node}"
 #define AGAIN "  restart after {0s|0s|{lasts}}"
 #define RESTART "restart {{node}|{rival}|any except {owner}} with "
+#define LOSE_BOTH(who) "kill " who " losing config; kill " who " losing raft" AGAIN
 #define TAKER "{{rival}|{rival}|{anyone}}"
 
 static const SimHuntRow cuts[] = {
@@ -21,6 +22,7 @@ static const SimHuntRow cuts[] = {
     {2, "hold {{node} -> any|any -> {node}|{node} {arrow} " OTHERS "}" FOR, 0, 0, 0, NULL},
     {4, "isolate {node}{|| {anyone}}" MAYBE_FOR, 0, 0, 0, NULL},
     {2, "partition {{split}|{split}|bridge}" MAYBE_FOR, HUNT_NODES, 0, 0, NULL},
+    {3, "heal all; isolate {node}{| {anyone}| {anyone} {anyone}}", 0, 0, 0, NULL},
     {1, "latency {node} {arrow} any {30|150}ms", 0, 0, 0, NULL},
     {1, "disk {full {node}|slow {node} sync {50|300}ms}" MAYBE_FOR, 0, 0, 0, NULL},
     {0},
@@ -54,6 +56,9 @@ static const SimHuntRow isolations[] = {
     {1, "partition {split}", HUNT_NODES, 0, 0, NULL},
     {1, "isolate {owner}{|| {anyone}}", 0, 0, 0, NULL},
     {2, "isolate {owner}; forget {owner} on {rival}", 0, HUNT_LWW, 0, NULL},
+    {1, "isolate {owner} {node}; kill {owner} {node} losing config" AGAIN, 0, 0, 0, NULL},
+    {2, "isolate {owner} {node}; " LOSE_BOTH("{owner} {node}"), HUNT_RAFT, 0, 0, NULL},
+    {1, "isolate {owner}; kill {owner} losing raft" AGAIN, HUNT_RAFT, 0, 0, NULL},
     {0},
 };
 
@@ -63,6 +68,7 @@ static const SimHuntRow seizures[] = {
      0, 0, 0, NULL},
     {2, "failover {replica} force", HUNT_REPLICAS, 0, 0, NULL},
     {2, "forget {{member}|{anyone}} on {rival}", 0, HUNT_LWW, 0, NULL},
+    {1, "forget any except {owner} on {owner}", 0, HUNT_LWW, 0, NULL},
     {0},
 };
 
@@ -100,8 +106,9 @@ static const SimHuntRow commands[] = {
     {3, "restart any{| except {owner}} with coordination=raft", HUNT_TUNABLE, UNSWITCHABLE, 0,
      NULL},
     {1, "kill {node} losing data" AGAIN, 0, 0, 0, NULL},
-    {4, "kill {{node}|{taker}|{owner}} losing config" AGAIN, 0, 0, 0, NULL},
-    {3, "kill {{node}|{taker}|{owner}} losing raft" AGAIN, HUNT_RAFT, 0, 0, NULL},
+    {5, "kill {{node}|{taker}|{owner}}{|| {anyone}} losing config" AGAIN, 0, 0, 0, NULL},
+    {3, "kill {{node}|{taker}|{owner}}{|| {anyone}} losing raft" AGAIN, HUNT_RAFT, 0, 0, NULL},
+    {2, LOSE_BOTH("{node} {taker}"), HUNT_RAFT, 0, 0, NULL},
     {0},
 };
 
@@ -207,7 +214,7 @@ sim_draw_owners(Timeline *self)
             sim_draw_from(self, preludes, "{anyone}", sim_templates_below(templates, begin_ms),
                           0);
         }
-        sim_draw_from(self, isolations, "", begin_ms, 0);
+        sim_draw_from(self, isolations, "{anyone}", begin_ms, 0);
     }
     for (unsigned i = sim_templates_number(templates, is_siege ? "{0|0|0|1}" : "{0|1|1|2}");
          i > 0; i--) {

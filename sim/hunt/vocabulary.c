@@ -328,7 +328,6 @@ const SimHuntRow sim_hunt_expectations[] = {
 #define OBSERVES "it only observes"
 
 const SimHuntWord sim_hunt_left_out[] = {
-    {"heal", "every drawn fault has a duration, and `settle` heals the rest"},
     {"release", "every drawn `hold` has a duration"},
     {"expect", "it is an expectation"},
     {"send", "only a user's program takes it, and its hunt keeps the requests of the file"},

@@ -287,6 +287,29 @@ find_silent_successors(Unnamed *unnamed, const OrrNode *node)
     return 2 * shards > members->seat_count;
 }
 
+/* A node without its list of members knows only how many it misses. */
+static bool
+names_as_many_as_missing(OrrCommandContext *context, size_t end)
+{
+    const OrrNode *node = orr_command_node(context);
+    size_t known = orr_node_count_known_members(node);
+    size_t named = 0;
+    g_autofree char *text = NULL;
+
+    for (size_t i = 2; i < end; i++) {
+        named += !is_forgotten(node, context->args[i]) &&
+                 orr_cluster_find_node(context, context->args[i]) == NULL;
+    }
+    if (!orr_node_misses_members(node) || known + named >= node->saved.counted.members) {
+        return true;
+    }
+    text = g_strdup_printf("ERR This node has lost its list of members, and still misses %zu. "
+                           "Bring them back, or name all that are lost",
+                           node->saved.counted.members - known);
+    orr_reply_error(context->reply, text);
+    return false;
+}
+
 /* The operator may not know of some nodes that could still decide without this one. */
 static bool
 names_all(OrrCommandContext *context, size_t end)
@@ -389,7 +412,8 @@ orr_cluster_forget_lost(OrrCommandContext *context)
                         "log, stop them first. If they are restored, ask one of them");
         return;
     }
-    if (!names_the_lost(context, end) || !names_all(context, end)) {
+    if (!names_the_lost(context, end) || !names_all(context, end) ||
+        !names_as_many_as_missing(context, end)) {
         return;
     }
     if (!accepted) {
