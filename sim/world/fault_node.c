@@ -13,8 +13,8 @@
 
 /* ---- death and return */
 
-static OrrFileKind
-kind_of_files(SimFileSet files)
+OrrFileKind
+sim_fault_kind_of_files(SimFileSet files)
 {
     switch (files) {
     case SIM_FILES_STATE:
@@ -46,9 +46,10 @@ tear_disk(SimWorld *world, SimHost *host, const SimSentence *command, OrrRng *rn
 
     if (sim_sentence_has(command, SIM_PART_BYTE)) {
         cut.mode = SIM_POWER_TEAR_AT;
-        cut.kind = kind_of_files(sim_sentence_has(command, SIM_PART_FILES)
-                                     ? (SimFileSet)command->part[SIM_PART_FILES].choice
-                                     : SIM_FILES_ANY);
+        cut.kind =
+            sim_fault_kind_of_files(sim_sentence_has(command, SIM_PART_FILES)
+                                        ? (SimFileSet)command->part[SIM_PART_FILES].choice
+                                        : SIM_FILES_ANY);
         cut.keep_size =
             byte_of(command, sim_disk_newest_append_size(host->disk, cut.kind), rng);
     }
@@ -111,9 +112,8 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
     }
 }
 
-/* Returns how long it takes. */
-static OrrTime
-plan_restart(SimWorld *world, SimHost *host, const SimDist *after, OrrRng *rng)
+OrrTime
+sim_fault_plan_restart(SimWorld *world, SimHost *host, const SimDist *after, OrrRng *rng)
 {
     SimDistribution drawn = sim_distribution_of(after);
     OrrTime delay = MAX(sim_distribution_sample(&drawn, rng), 0);
@@ -168,8 +168,8 @@ end_process(SimWorld *world, SimStrike *strike, SimHost *host)
         strike_disk(world, host, command, fate, &strike->rng);
     }
     if (sim_sentence_has(command, SIM_PART_RESTART)) {
-        OrrTime delay_ns =
-            plan_restart(world, host, &command->part[SIM_PART_RESTART].dist, &strike->rng);
+        OrrTime delay_ns = sim_fault_plan_restart(
+            world, host, &command->part[SIM_PART_RESTART].dist, &strike->rng);
 
         sim_strike_note_draw(strike, (SimDraw){host->index, NULL, delay_ns});
     }
@@ -286,109 +286,6 @@ join(SimWorld *world, SimStrike *strike, SimHost *host)
         host->config.role = ORR_ROLE_REPLICA;
     }
     sim_fault_restart(world, host, host->boots);
-}
-
-/* ---- writes and decisions that are the last */
-
-static void
-die_at(SimWorld *world, SimHost *host, SimTear *tear, const char *what)
-{
-    sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns, "%s dies %s",
-                   host->spec->name, what);
-    tear->armed = false;
-    if (tear->restarts) {
-        plan_restart(world, host, &tear->restart, &tear->rng);
-    }
-}
-
-static bool
-is_meant(SimFileSet files, OrrFileKind kind)
-{
-    return files == SIM_FILES_ANY || kind_of_files(files) == kind;
-}
-
-bool
-sim_faults_on_store(SimWorld *world, SimHost *host, const SimDiskOp *op)
-{
-    SimTear *tear = &world->faults->tears[host->index];
-    SimPowerCut cut = {.mode = SIM_POWER_TEAR_AT, .kind = op->kind};
-    char what[64];
-
-    if (!tear->armed || tear->at_trace || op->action != ORR_STORE_APPEND ||
-        !is_meant(tear->files, op->kind)) {
-        return false;
-    }
-    (void)sim_disk_submit(host->disk, world->now_ns, op);
-    cut.keep_size =
-        tear->byte_given ? tear->byte : (size_t)orr_rng_below(&tear->rng, op->bytes.size + 1);
-    g_snprintf(what, sizeof what, "at byte %zu of %zu of a write",
-               MIN(cut.keep_size, op->bytes.size), op->bytes.size);
-    sim_host_kill(host, true);
-    if (sim_disk_model(host->disk)->unordered_ppm > 0 &&
-        sim_disk_forgets_promises(host->disk)) {
-        world->listener->on_wiped(host);
-    }
-    sim_disk_power_cut(host->disk, world->now_ns, &cut);
-    die_at(world, host, tear, what);
-    world->torn_writes++;
-    return true;
-}
-
-bool
-sim_faults_on_effects(SimWorld *world, SimHost *host, const OrrEffects *effects)
-{
-    SimTear *tear = &world->faults->tears[host->index];
-    size_t count = orr_effects_count(effects);
-
-    if (!tear->armed || !tear->at_trace) {
-        return false;
-    }
-    for (size_t i = 0; i < count; i++) {
-        OrrEffect effect = orr_effects_get(effects, i);
-
-        if (effect.type == ORR_EFFECT_TRACE && effect.trace.kind == tear->trace) {
-            sim_host_kill(host, false);
-            sim_disk_kill(host->disk, world->now_ns);
-            die_at(world, host, tear, orr_trace_kind_name(tear->trace));
-            return true;
-        }
-    }
-    return false;
-}
-
-static void
-arm(SimWorld *world, SimStrike *strike, SimHost *host)
-{
-    const SimSentence *command = strike->command;
-    SimTear *tear = &world->faults->tears[host->index];
-
-    world->tears = true;
-    *tear = (SimTear){
-        .armed = true,
-        .at_trace = command->kind == SIM_COMMAND_CRASH_AT,
-        .files = sim_sentence_has(command, SIM_PART_FILES)
-                     ? (SimFileSet)command->part[SIM_PART_FILES].choice
-                     : SIM_FILES_ANY,
-        .byte_given = command->part[SIM_PART_BYTE].type == SIM_VALUE_NUMBER,
-        .byte = command->part[SIM_PART_BYTE].type == SIM_VALUE_NUMBER
-                    ? (size_t)command->part[SIM_PART_BYTE].number
-                    : 0,
-        .restarts = sim_sentence_has(command, SIM_PART_RESTART),
-        .rng = strike->rng,
-    };
-    if (tear->restarts) {
-        tear->restart = command->part[SIM_PART_RESTART].dist;
-    }
-    if (tear->at_trace) {
-        tear->armed = false;
-        for (unsigned kind = 0; kind < ORR_TRACE_KINDS; kind++) {
-            if (strcmp(orr_trace_kind_name((OrrTraceKind)kind),
-                       command->part[SIM_PART_TEXT].text) == 0) {
-                tear->trace = (OrrTraceKind)kind;
-                tear->armed = true;
-            }
-        }
-    }
 }
 
 static void
@@ -541,7 +438,7 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
         break;
     case SIM_COMMAND_CRASH_AT:
     case SIM_COMMAND_TEAR_NEXT:
-        arm(world, strike, host);
+        sim_fault_arm(world, strike, host);
         break;
     default:
         send_command(world, strike, host);

@@ -135,6 +135,12 @@ void sim_fault_undo_node(SimWorld *world, SimStrike *strike);
 void sim_fault_restart(SimWorld *world, SimHost *host, uint64_t boots);
 /* Ends the process if its hand-over is over; otherwise plans the next look. */
 void sim_fault_try_exit(SimWorld *world, uint32_t strike, SimHost *host);
+/* Returns the delay. */
+OrrTime sim_fault_plan_restart(SimWorld *world, SimHost *host, const SimDist *after,
+                               OrrRng *rng);
+OrrFileKind sim_fault_kind_of_files(SimFileSet files);
+/* fault_crash.c */
+void sim_fault_arm(SimWorld *world, SimStrike *strike, SimHost *host);
 /* fault_leave.c */
 void sim_fault_leave(SimWorld *world, SimHost *host);
 /* Removes the node if its hand-over is over; otherwise plans the next look. */

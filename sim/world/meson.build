@@ -25,6 +25,7 @@ sim_sources += files(
   'fault_drawn.c',
   'fault_network.c',
   'fault_leave.c',
+  'fault_crash.c',
   'fault_node.c',
   'fault_trigger.c',
   'fault_wear.c',
