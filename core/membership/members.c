@@ -417,6 +417,7 @@ orr_members_forget(OrrMembers *members, OrrTime now_ns, OrrMember *member)
     }
     orr_members_set_state(members, member, ORR_MEMBER_FORGOTTEN);
     member->ban_until = now_ns + ban;
+    member->probe.was_new_voter = false;
     member->forgotten_at = now_ns;
 }
 

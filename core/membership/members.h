@@ -67,6 +67,9 @@ bool orr_members_vote_begins(OrrMembers *members, const OrrId *id, const OrrMemb
 void orr_members_vote_ends(OrrMembers *members, const OrrId *id, bool fresh);
 /* A voter that this node has never known as one is forgotten, or has no primary. */
 void orr_members_miss_voter(OrrMembers *members, const OrrId *id);
+/* True if the vote of this member is new here, but not to itself, and no majority knows of it
+ * yet. It may have been forgotten unawares, and then counts the voters of that time. */
+bool orr_members_has_missed_removal(const OrrMembers *members, const OrrMember *voter);
 
 /* verdict.c */
 /* Call it when a record says that the member has returned, or has `moved` to another address.

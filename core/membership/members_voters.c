@@ -360,6 +360,7 @@ orr_members_note_voter(OrrMembers *members, OrrMember *voter, bool is_new)
 {
     OrrSeat *seat;
 
+    voter->probe.was_new_voter |= is_new;
     if (voter->probe.new_voter == is_new) {
         return;
     }
@@ -389,6 +390,19 @@ orr_members_is_new_voter(const OrrMembers *members)
     }
     seat = find_seat(members, members->self);
     return seat != NULL && seat->fresh;
+}
+
+bool
+orr_members_has_missed_removal(const OrrMembers *members, const OrrMember *voter)
+{
+    const OrrSeat *seat;
+
+    if (members->fresh_seats == 0 || members->firm_since != 0 || members->voters_named ||
+        voter == members->self || voter->probe.was_new_voter) {
+        return false;
+    }
+    seat = all_vote(members) ? NULL : find_seat(members, voter);
+    return all_vote(members) ? voter->fresh_vote : seat != NULL && seat->fresh;
 }
 
 /* Named voters */

@@ -52,7 +52,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->cluster_ms = context->cluster_ms;
     pulse->plan_stamp = context->plan_stamp;
     pulse->restore_stage = context->restore_stage;
-    pulse->has_shrunk = context->has_shrunk;
+    pulse->shrunk_ms = context->shrunk_ms;
     pulse->has_mixed_voters = context->has_mixed_voters;
     pulse->more_flags |=
         (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |

@@ -318,9 +318,9 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
                "this node is forgotten, and admits no new one", out);
         return NULL;
     }
-    /* New nodes would make up the stored number of members or voters. */
+    /* New nodes would make up the stored number of voters. */
     if (introduces && (message->pulse.flags & ORR_PULSE_BLANK) != 0 &&
-        (orr_node_has_lost_map(node) || orr_node_misses_members(node)) &&
+        orr_node_has_lost_map(node) && !orr_node_misses_member(node, &message->sender) &&
         !orr_node_is_seed(node, from)) {
         refuse(node, from, message, ORR_REFUSAL_NOT_ME,
                "this node admits no new one until it has found its cluster again", out);

@@ -201,7 +201,7 @@ settle(OrrNode *node, OrrEffects *out)
     node->coordinator->store(node, ORR_STORE_STEP, out);
     orr_node_save_lease_length(node, false, out);
     orr_node_save_epoch(node, out);
-    orr_node_follow_member_count(node, out);
+    orr_node_follow_peers(node, out);
     orr_node_hurry_members(node);
     orr_node_flush_data(node, out);
     node->rest_deadline = orr_parts_rest_deadline(node);

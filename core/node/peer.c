@@ -113,7 +113,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     hear_epoch(node, peer, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
     orr_node_note_answer(node, from, message);
-    orr_node_compare_member_count(node, pulse, out);
+    orr_node_compare_peers(node, pulse, out);
     orr_node_compare_settings(node, peer, message, out);
     orr_admission_check_raft(node, from, peer, message, out);
     if (pulse->plan_stamp > node->context.plan_stamp) {

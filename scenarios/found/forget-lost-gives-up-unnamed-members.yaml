@@ -5,13 +5,13 @@
 #
 # Shows: the node gives up all members that it misses, and serves beside its successor.
 #
-# Must hold: the command must name as many nodes as are missing.
+# Must hold: the command must name all missing members.
 
 scenario: forget lost gives up unnamed members
 version: 1
 source: a directed search
 shows: the node gives up all members that it misses, and serves beside its successor
-holds: the command must name as many nodes as are missing
+holds: the command must name all missing members
 seed: 1
 run: 6s
 cluster:

@@ -3,14 +3,14 @@
 #
 # Source: a directed search.
 #
-# Shows: the node can never find as many members as it has counted.
+# Shows: the node can never find all members that it has stored.
 #
 # Must hold: it believes a member that has seen the cluster shrink.
 
 scenario: node without config returns to fewer members
 version: 1
 source: a directed search
-shows: the node can never find as many members as it has counted
+shows: the node can never find all members that it has stored
 holds: it believes a member that has seen the cluster shrink
 seed: 1
 run: 14s

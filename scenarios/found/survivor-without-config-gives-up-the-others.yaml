@@ -20,7 +20,7 @@ cluster:
 timeline:
   - 1s: kill n2 n3
   - 1s: kill n1 losing config restart after 0s
-  - 3s: admin n1 CLUSTER FORGET-LOST 1111111111111111111111111111111111111111 n3 ACCEPT-LOSS
+  - 3s: admin n1 CLUSTER FORGET-LOST n2 n3 ACCEPT-LOSS
   - 5s: expect n1 answers SET b x -> OK
   - 6s: restart n1
   - 9s: expect n1 answers GET b -> x

@@ -5,13 +5,13 @@
 #
 # Shows: the two no longer know of the members that differ, and the hold ends by its timer.
 #
-# Must hold: no hold ends while the node knows fewer members than it has counted.
+# Must hold: no hold ends while the node misses members that it has stored.
 
 scenario: two nodes without config end a hold
 version: 1
 source: a trial on real nodes
 shows: the two no longer know of the members that differ, and the hold ends by its timer
-holds: no hold ends while the node knows fewer members than it has counted
+holds: no hold ends while the node misses members that it has stored
 seed: 1
 run: 12s
 cluster:

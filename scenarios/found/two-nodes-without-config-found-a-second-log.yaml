@@ -5,13 +5,13 @@
 #
 # Shows: they find each other, take themselves for the whole cluster, and found a second log.
 #
-# Must hold: a node founds no log while it knows fewer members than it has counted.
+# Must hold: a node founds no log while it misses members that it has stored.
 
 scenario: two nodes without config found a second log
 version: 1
 source: a trial on real nodes
 shows: they find each other, take themselves for the whole cluster, and found a second log
-holds: a node founds no log while it knows fewer members than it has counted
+holds: a node founds no log while it misses members that it has stored
 seed: 1
 run: 12s
 cluster:

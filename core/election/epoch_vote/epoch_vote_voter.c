@@ -5,6 +5,7 @@
 #include "base/like.h"
 #include "data/replication_kind.h"
 #include "membership/lease_length.h"
+#include "membership/members.h"
 #include "membership/tell.h"
 
 #include <glib.h>
@@ -55,7 +56,8 @@ orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMemb
 
     if (orr_lease_stands(&self->leases, now_ns, shard, &candidate->id,
                          agreed ? &shard->primary : NULL) ||
-        may_have_lease_of_others(context, now_ns, candidate)) {
+        may_have_lease_of_others(context, now_ns, candidate) ||
+        orr_members_has_missed_removal(context->members, candidate)) {
         return ORR_VOTE_DENIED_LEASE;
     }
     /* A node that may have lost its disk does not know in which epochs it has voted. */

@@ -2,6 +2,7 @@
 #include "election/epoch_vote/lease.h"
 
 #include "base/like.h"
+#include "membership/members.h"
 
 #include <glib.h>
 
@@ -155,7 +156,7 @@ orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
     if (!(orr_members_is_voter(members, members->self) || elected ||
           orr_members_has_departed(members)) ||
         !orr_member_is_primary(owner) || owner->shard->epoch != pulse->shard_epoch ||
-        owner->state != ORR_MEMBER_ALIVE) {
+        owner->state != ORR_MEMBER_ALIVE || orr_members_has_missed_removal(members, owner)) {
         return false;
     }
     if (now_ns < leases->bound_until || may_have_lost_grant(leases, now_ns, owner, pulse) ||

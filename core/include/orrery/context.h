@@ -100,7 +100,9 @@ typedef struct OrrContext {
     OrrTime new_seat_until; /* Leases from before this shard had a vote may last until then. */
     uint8_t restore_stage;  /* It is 0 unless the node's files may be an old copy. */
     OrrTime joined_ns;      /* `may_be_wiped` was set at this time. */
-    bool has_shrunk; /* It has lost no list of members, and has once known more of them. */
+    /* The cluster's time at which the node last saw a member leave. It is 0 if none has left,
+     * or if the node has lost its list of members. */
+    int64_t shrunk_ms;
     bool has_mixed_voters; /* Some member may count other voters than this node. */
 } OrrContext;
 

@@ -108,6 +108,7 @@ typedef struct OrrProbe {
     uint8_t withdrawals;    /* how many more times to report that the suspicion is withdrawn */
     bool slow;              /* a majority of the voters finds it slow */
     bool new_voter;         /* it reports that it became a voter recently */
+    bool was_new_voter;     /* It has reported that since its admission. */
     bool had_same_slots;    /* it has reported the slot map that this node had at that time */
     bool serves_same_slots; /* It has done so as our primary, and held back no slot. */
     bool merges;            /* It has said that it runs lww, or this node must assume that. */

@@ -419,18 +419,23 @@ orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one)
     set(persist->state, TAG_LACKS_SEED, &(uint8_t){1}, lacks_one ? 1 : 0);
 }
 
-void
-orr_persist_member_count(OrrPersist *persist, OrrMemberCount count)
+bool
+orr_persist_peers(OrrPersist *persist, const OrrId *ids, size_t count,
+                  const OrrContext *context)
 {
-    uint8_t text[6];
+    OrrSavedPeers before = read_peers(persist);
+    OrrBytes bytes = orr_bytes(ids, count * sizeof *ids);
+    uint8_t text[2 * sizeof(int64_t) + ORR_SAVED_PEERS_MAX * sizeof *ids];
     OrrWriter writer = {text, 0};
 
-    orr_put_u32(&writer, count.members);
-    orr_put_u8(&writer, count.has_shrunk);
-    orr_put_u8(&writer, count.is_incomplete);
-    if (count.members > 0) {
-        set(persist->state, TAG_MEMBER_COUNT, text, writer.used);
+    if (before.shrunk_ms == context->shrunk_ms && orr_bytes_equal(before.ids, bytes)) {
+        return false;
     }
+    orr_put_u64(&writer, (uint64_t)context->cluster_ms);
+    orr_put_u64(&writer, (uint64_t)context->shrunk_ms);
+    orr_put_bytes(&writer, bytes);
+    set(persist->state, TAG_PEERS, text, writer.used);
+    return true;
 }
 
 void

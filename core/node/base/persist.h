@@ -42,12 +42,14 @@ typedef struct OrrSavedCommit {
     uint64_t log_id;
 } OrrSavedCommit;
 
-/* What STATE says about the list of members in CONFIG; see lost_config.c. */
-typedef struct OrrMemberCount {
-    uint32_t members;   /* 0: the node has stored no number */
-    bool has_shrunk;    /* The number has once been greater. */
-    bool is_incomplete; /* The node has lost the list, and has not found all members again. */
-} OrrMemberCount;
+#define ORR_SAVED_PEERS_MAX 128u
+
+/* The members that CONFIG should have; see lost_config.c. */
+typedef struct OrrSavedPeers {
+    OrrBytes ids;      /* lent */
+    int64_t listed_ms; /* The value has last changed at this time of the cluster. */
+    int64_t shrunk_ms; /* See OrrContext. */
+} OrrSavedPeers;
 
 /* What STATE held. `found` is false at the first boot of all. */
 typedef struct OrrSavedState {
@@ -84,7 +86,7 @@ typedef struct OrrSavedState {
     bool has_old_strays;   /* See OrrStrays. */
     OrrId next_primary;    /* See OrrShardChange. */
     OrrSavedCommit commit;
-    OrrMemberCount counted;
+    OrrSavedPeers peers;
     bool is_torn; /* STATE ends in bytes that a power cut or damage has made unreadable. */
     bool has_lww_member;   /* A member of another shard may run lww. */
     bool follows_raft;     /* It runs Raft without the setting, because its cluster does. */
@@ -122,7 +124,9 @@ void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit);
 void orr_persist_old_strays(OrrPersist *persist, bool may_have);
 void orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one);
-void orr_persist_member_count(OrrPersist *persist, OrrMemberCount count);
+/* Returns false if the value is the same as before. */
+bool orr_persist_peers(OrrPersist *persist, const OrrId *ids, size_t count,
+                       const OrrContext *context);
 void orr_persist_settings(OrrPersist *persist, uint8_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);

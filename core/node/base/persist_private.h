@@ -40,7 +40,7 @@ enum {
     TAG_LAST_LED = 31,
     TAG_LEFT_NO_WRITES = 32,
     TAG_NEXT_PRIMARY = 33,
-    TAG_MEMBER_COUNT = 34,
+    TAG_PEERS = 34,
     TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */
@@ -92,6 +92,18 @@ read_owner(const OrrPersist *persist)
     owner.node = orr_take_id(data.failed ? &identity : &data);
     owner.from = orr_take_u32(&data);
     return owner;
+}
+
+static inline OrrSavedPeers
+read_peers(const OrrPersist *persist)
+{
+    OrrReader reader = value_of(persist->state, TAG_PEERS);
+    OrrSavedPeers peers;
+
+    peers.listed_ms = (int64_t)orr_take_u64(&reader);
+    peers.shrunk_ms = (int64_t)orr_take_u64(&reader);
+    peers.ids = reader.failed ? ORR_BYTES_EMPTY : reader.rest;
+    return peers;
 }
 
 #endif

@@ -27,18 +27,6 @@ read_commit(const OrrPersist *persist)
     return commit;
 }
 
-static OrrMemberCount
-read_member_count(const OrrPersist *persist)
-{
-    OrrReader reader = value_of(persist->state, TAG_MEMBER_COUNT);
-    OrrMemberCount count;
-
-    count.members = orr_take_u32(&reader);
-    count.has_shrunk = orr_take_u8(&reader) != 0;
-    count.is_incomplete = orr_take_u8(&reader) != 0;
-    return count;
-}
-
 static void
 read_state(const OrrPersist *persist, OrrSavedState *saved)
 {
@@ -104,7 +92,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
                             (!life.failed && life.rest.size == 0);
     saved->follows_raft = value_of(persist->state, TAG_FOLLOWS_RAFT).rest.size > 0;
     saved->commit = read_commit(persist);
-    saved->counted = read_member_count(persist);
+    saved->peers = read_peers(persist);
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);
     saved->data = read_owner(persist);

@@ -208,6 +208,8 @@ bool
 orr_node_knows_minority(const OrrNode *node)
 {
     return orr_node_awaits_seeds(node) || has_lost_first_members(node) ||
+           (orr_node_misses_most_members(node) && node->coordinator->decides_alone(node) &&
+            node->config.settings.voters == ORR_VOTERS_ALL) ||
            (node->context.is_recovering &&
             orr_members_is_voter(node->context.members, orr_node_self(node))) ||
            ((may_be_replaced(node) || is_new_replica(node)) &&

@@ -7,20 +7,29 @@
 
 #include "node/base/persist.h"
 
-/* Call it at the start, when the members are restored. The next commit stores the result. */
+/* The members that STATE lists, and that the node has not found since its start. */
+typedef struct OrrMissing {
+    OrrId ids[ORR_SAVED_PEERS_MAX];
+    size_t count;
+    size_t listed_count;
+    int64_t listed_ms; /* The list has last changed at this time of the cluster. */
+    bool are_gone;     /* An operator or a peer has said so. */
+} OrrMissing;
+
+/* Call it at the start, when the members are restored. */
 void orr_node_check_config(OrrNode *node, const OrrSavedState *saved);
 /* Call it before a write of CONFIG. */
-void orr_node_save_member_count(OrrNode *node, OrrEffects *out);
+void orr_node_save_peers(OrrNode *node, OrrEffects *out);
 /* Call it after a step that may have changed the members. */
-void orr_node_follow_member_count(OrrNode *node, OrrEffects *out);
-void orr_node_compare_member_count(OrrNode *node, const OrrPulse *pulse, OrrEffects *out);
-/* FORGET-LOST also gives up the members that this node cannot name. */
+void orr_node_follow_peers(OrrNode *node, OrrEffects *out);
+void orr_node_compare_peers(OrrNode *node, const OrrPulse *pulse, OrrEffects *out);
+/* Call it for FORGET-LOST. */
 void orr_node_give_up_missing_members(OrrNode *node, OrrEffects *out);
 
-/* Counts tombstones, too, but not those from before a loss of CONFIG. */
-size_t orr_node_count_known_members(const OrrNode *node);
-/* True if this node has lost CONFIG, and knows fewer members than STATE counts. */
 bool orr_node_misses_members(const OrrNode *node);
+bool orr_node_misses_member(const OrrNode *node, const OrrId *id);
+/* True if this node and the members that it has found again are at most half of the list. */
+bool orr_node_misses_most_members(const OrrNode *node);
 /* True under `epoch-vote` if this node misses members. It is also true if STATE counts voters
  * whose slots, or half of whom, it has not found again since its start. */
 bool orr_node_has_lost_map(const OrrNode *node);

@@ -152,7 +152,7 @@ orr_node_save_config(OrrNode *node, OrrEffects *out)
     if (orr_node_is_alone(node) && orr_node_has_lost_peers(node)) {
         return false;
     }
-    orr_node_save_member_count(node, out);
+    orr_node_save_peers(node, out);
     return orr_persist_config(node->persist, &node->context, node->now.mono_ns, out);
 }
 

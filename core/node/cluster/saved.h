@@ -4,7 +4,7 @@
 
 #include <orrery/node.h>
 
-#include "node/base/persist.h"
+#include "node/cluster/lost_config.h"
 
 typedef struct OrrSaved {
     struct {
@@ -20,8 +20,8 @@ typedef struct OrrSaved {
         bool failed;
     } needed;
     bool has_lww_member; /* The state file has this value; see merging_members.c. */
-    OrrMemberCount counted;
-    size_t old_tombstones;   /* At a start without CONFIG, STATE had this many. */
+    OrrMissing missing;
+    size_t counting;         /* The node had this many members after its last step. */
     bool lacks_assignment;   /* The disk lacks the map of orr_node_save_assignment(). */
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */

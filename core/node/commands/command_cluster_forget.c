@@ -262,6 +262,15 @@ find_silent_voters(Unnamed *unnamed, const OrrMembers *members)
     }
 }
 
+static bool
+find_missing_members(Unnamed *unnamed, const OrrNode *node)
+{
+    for (size_t i = 0; i < node->saved.missing.count; i++) {
+        (void)note_unnamed(unnamed, node->context.members, &node->saved.missing.ids[i]);
+    }
+    return unnamed->count > 0;
+}
+
 /* Returns true if silent replicas may have replaced a majority of the voters behind a cut. */
 static bool
 find_silent_successors(Unnamed *unnamed, const OrrNode *node)
@@ -287,29 +296,6 @@ find_silent_successors(Unnamed *unnamed, const OrrNode *node)
     return 2 * shards > members->seat_count;
 }
 
-/* A node without its list of members knows only how many it misses. */
-static bool
-names_as_many_as_missing(OrrCommandContext *context, size_t end)
-{
-    const OrrNode *node = orr_command_node(context);
-    size_t known = orr_node_count_known_members(node);
-    size_t named = 0;
-    g_autofree char *text = NULL;
-
-    for (size_t i = 2; i < end; i++) {
-        named += !is_forgotten(node, context->args[i]) &&
-                 orr_cluster_find_node(context, context->args[i]) == NULL;
-    }
-    if (!orr_node_misses_members(node) || known + named >= node->saved.counted.members) {
-        return true;
-    }
-    text = g_strdup_printf("ERR This node has lost its list of members, and still misses %zu. "
-                           "Bring them back, or name all that are lost",
-                           node->saved.counted.members - known);
-    orr_reply_error(context->reply, text);
-    return false;
-}
-
 /* The operator may not know of some nodes that could still decide without this one. */
 static bool
 names_all(OrrCommandContext *context, size_t end)
@@ -323,6 +309,10 @@ names_all(OrrCommandContext *context, size_t end)
         g_string_prepend(text,
                          "ERR These voters do not answer either. Bring them back, or name "
                          "all that are lost:");
+    } else if (find_missing_members(&unnamed, node)) {
+        g_string_prepend(text,
+                         "ERR This node has lost its list of members, and still misses these. "
+                         "Bring them back, or name all that are lost:");
     } else if (find_silent_successors(&unnamed, node)) {
         g_string_prepend(text,
                          "ERR These replicas do not answer either, and may have taken over "
@@ -334,6 +324,12 @@ names_all(OrrCommandContext *context, size_t end)
     return false;
 }
 
+static bool
+is_stuck(const OrrNode *node)
+{
+    return node->coordinator->is_stuck != NULL && node->coordinator->is_stuck(node);
+}
+
 /* A voter may still count when its tombstone has expired, or when the node has stored only the
  * number of the voters. */
 static bool
@@ -343,7 +339,7 @@ may_be_unlisted_voter(const OrrNode *node, OrrBytes text)
     OrrId id;
 
     return (members->departed_count > 0 || members->voters_once > members->voters ||
-            orr_node_has_lost_peers(node)) &&
+            orr_node_has_lost_peers(node) || is_stuck(node)) &&
            orr_id_parse(text, &id) == ORR_OK && orr_members_find(members, &id) == NULL;
 }
 
@@ -394,7 +390,6 @@ orr_cluster_forget_lost(OrrCommandContext *context)
 {
     const OrrNode *node = orr_command_node(context);
     const OrrMembers *members = node->context.members;
-    bool is_stuck = node->coordinator->is_stuck != NULL && node->coordinator->is_stuck(node);
     bool accepted = orr_word_is(context->args[context->arg_count - 1], "accept-loss");
     size_t end = context->arg_count - accepted;
 
@@ -402,7 +397,7 @@ orr_cluster_forget_lost(OrrCommandContext *context)
         orr_command_reply_subcommand_syntax(context);
         return;
     }
-    if (!is_stuck && !orr_node_has_lost_map(node) && !orr_node_has_lost_peers(node) &&
+    if (!is_stuck(node) && !orr_node_has_lost_map(node) && !orr_node_has_lost_peers(node) &&
         orr_members_agree(members, answers, NULL) &&
         (members->voters_once == 0 ||
          members->voters_there >= orr_members_majority_now(members))) {
@@ -412,14 +407,14 @@ orr_cluster_forget_lost(OrrCommandContext *context)
                         "log, stop them first. If they are restored, ask one of them");
         return;
     }
-    if (!names_the_lost(context, end) || !names_all(context, end) ||
-        !names_as_many_as_missing(context, end)) {
+    if (!names_the_lost(context, end) || !names_all(context, end)) {
         return;
     }
     if (!accepted) {
         orr_reply_error(context->reply,
                         "ERR Writes that only the lost nodes have will be lost, and if one of "
-                        "them still runs somewhere, two nodes serve the same slots. Make sure "
+                        "them still runs somewhere, two nodes serve the same slots. The same "
+                        "holds for members that have joined behind a cut. Make sure "
                         "that they are off and stay off; then say this again with ACCEPT-LOSS "
                         "at the end");
         return;

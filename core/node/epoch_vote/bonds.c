@@ -104,6 +104,16 @@ orr_bonds_give_up_unknown(OrrNode *node, OrrEffects *out)
     orr_node_give_up_missing_members(node, out);
 }
 
+/* Members that were forgotten long ago must not stand in for those of a lost CONFIG. */
+static size_t
+count_known_members(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    return members->count -
+           MIN(bonds_of(node)->old_tombstones, members->count - members->counting);
+}
+
 void
 orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
 {
@@ -115,8 +125,9 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
     orr_members_restore_departed(members, departed, saved->departed.size / sizeof(OrrId));
     members->departures_kept = members->departures;
     members->voters_once = saved->voters;
-    bonds_of(node)->lacked_members =
-        (saved->others.size == 0 ? members->counting : members->count) < saved->voters;
+    bonds_of(node)->old_tombstones =
+        saved->others.size == 0 ? members->count - members->counting : 0;
+    bonds_of(node)->lacked_members = count_known_members(node) < saved->voters;
     bonds_of(node)->departures_saved = members->departures;
     bonds_of(node)->forgotten_saved = members->count - members->counting;
     bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
@@ -158,7 +169,7 @@ knows_as_many(const OrrNode *node)
 
     if (members->settings->voters == ORR_VOTERS_ALL) {
         /* The count includes forgotten members. Newcomers alone must not make it up. */
-        return orr_node_count_known_members(node) >= members->voters_once &&
+        return count_known_members(node) >= members->voters_once &&
                !(bonds_of(node)->lacked_members && orr_node_lacks_own_primary(node));
     }
     if (orr_slotmap_version(node->context.slotmap) == 0 &&
@@ -191,7 +202,7 @@ static void
 end_voters_change(OrrNode *node, OrrEffects *out)
 {
     OrrMembers *members = node->context.members;
-    bool is_ready = orr_node_count_known_members(node) >= node->saved.voters &&
+    bool is_ready = count_known_members(node) >= node->saved.voters &&
                     orr_node_unaware_successor(node) == NULL &&
                     (orr_detector_synced(node->detector) || orr_node_is_alone(node));
 

@@ -121,7 +121,7 @@ find_gap(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    if (node->consensus->saved.left_log != 0) {
+    if (node->consensus->saved.left_log != 0 || node->saved.missing.are_gone) {
         return ORR_FOUNDING_READY;
     }
     if (find_silent_seed(node) != NULL) {

@@ -345,6 +345,38 @@ may_follow(const OrrNode *node, uint64_t log_id)
     return log_id != 0 && log_id != self->saved.left_log && !runs_epoch_vote(node);
 }
 
+static void
+note_other_log(OrrNode *node, const OrrMember *peer)
+{
+    orr_forks_note_other_log(
+        node, peer,
+        "a member follows another Raft log: stop the nodes of one log, and remove them "
+        "with CLUSTER FORGET or FORGET-LOST");
+}
+
+/* If this log has a majority, FORGET-LOST was a mistake. The sender's new log may have given
+ * the slots of this one away, so their keys would be lost there. */
+static void
+on_dissolve(OrrNode *node, const OrrMember *peer, const OrrMove *head, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t present = 0;
+
+    for (uint32_t i = 0; i < members->voters; i++) {
+        const OrrMember *voter = members->grants[i].voter;
+
+        present +=
+            voter == members->self ||
+            (orr_member_answers(voter) && !orr_consensus_peer(node, &voter->id)->has_other_log);
+    }
+    if (head->number != 0 && node->consensus->joined &&
+        present >= orr_members_majority_now(members)) {
+        note_other_log(node, peer);
+    } else {
+        leave_log(node, out);
+    }
+}
+
 /* Two logs never merge. Only a log of one member is given up for another. */
 void
 orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log)
@@ -365,18 +397,16 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
             orr_raft_log_fetch(node, peer);
         }
     } else if (log->id != 0 && log->id == self->saved.left_log) {
-        orr_consensus_send(node, peer, ORR_CONSENSUS_DISSOLVE, (OrrMove){.version = log->id},
-                           node->out);
+        OrrMove head = {.version = log->id, .number = orr_raft_status(self->log.raft).log_id};
+
+        orr_consensus_send(node, peer, ORR_CONSENSUS_DISSOLVE, head, node->out);
     } else if (log->id != 0 && self->phase == ORR_PHASE_LOG && self->map->members->len == 1 &&
                ((log->flags & ORR_PULSE_LOG_ALONE) == 0 ||
                 log->id < orr_raft_status(self->log.raft).log_id)) {
         self->leaving = self->due = true;
     } else if (log->id != 0 && self->phase == ORR_PHASE_LOG &&
                (log->flags & ORR_PULSE_LOG_ALONE) == 0) {
-        orr_forks_note_other_log(
-            node, peer,
-            "a member follows another Raft log: stop the nodes of one log, and remove them "
-            "with CLUSTER FORGET or FORGET-LOST");
+        note_other_log(node, peer);
     }
 }
 
@@ -456,7 +486,7 @@ receive(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     } else if (message->move.flags != ORR_CONSENSUS_DISSOLVE) {
         receive_of_log(node, peer, message, out);
     } else if (self->phase == ORR_PHASE_LOG && may_follow(node, message->move.version)) {
-        leave_log(node, out);
+        on_dissolve(node, peer, &message->move, out);
     }
 }
 

@@ -106,6 +106,7 @@ typedef struct OrrConsensusPeer {
     OrrTime granted_until; /* this node's lease from it, less the margin */
     uint64_t fence;        /* OrrPulseLog.fence of its answers */
     uint64_t agreed;       /* the attempt of this founder to which it has agreed */
+    bool has_other_log;    /* Its latest probe or answer named another log. */
     OrrTime failed_since;  /* as the leader sees it; 0: it has not failed */
     OrrTime relay_until;   /* until then, messages to it also go through relays */
     struct {               /* its last entry that this node has appended as a leader */

@@ -604,6 +604,10 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
                                                message);
     }
     orr_consensus_hear_of_log(node, peer, log);
+    if (orr_members_is_voter(node->context.members, peer)) {
+        orr_consensus_peer(node, &peer->id)->has_other_log =
+            log->id != 0 && log->id != pulse_of(node).id;
+    }
     if (log->id == 0 || log->id != pulse_of(node).id || !may_vote(node)) {
         return;
     }
