@@ -2,6 +2,7 @@
 #include "membership/detector.h"
 
 #include "membership/lease_length.h"
+#include "membership/members.h"
 
 #include <glib.h>
 
@@ -281,7 +282,7 @@ settle_voters(OrrDetector *detector, OrrTime now_ns)
     bool was_settled = orr_members_is_settled(members);
 
     if (detector->synced) {
-        orr_members_watch_seats(members);
+        orr_members_watch_when_formed(members, detector->context->slotmap);
     }
     orr_members_firm_up(members, now_ns, detector->context->lease_length.longest_ns);
     if (!detector->knows_new_voters && orr_members_is_settled(members)) {

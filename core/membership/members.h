@@ -11,6 +11,7 @@
 #define ORR_MEMBERSHIP_MEMBERS_H
 
 #include <orrery/members.h>
+#include <orrery/slotmap.h>
 
 /* members_index.c */
 uint64_t orr_hash_of_id(const OrrId *id);
@@ -65,6 +66,8 @@ orr_members_vote_in_person(const OrrMembers *members)
 bool orr_members_vote_begins(OrrMembers *members, const OrrId *id, const OrrMember *holder);
 /* ... has none any more; `fresh` is what the other returned when it began. */
 void orr_members_vote_ends(OrrMembers *members, const OrrId *id, bool fresh);
+/* Does what orr_members_watch_seats() does, also if slots have lost their owners again. */
+void orr_members_watch_when_formed(OrrMembers *members, const OrrSlotMap *map);
 /* A voter that this node has never known as one is forgotten, or has no primary. */
 void orr_members_miss_voter(OrrMembers *members, const OrrId *id);
 /* True if the vote of this member is new here, but not to itself, and no majority knows of it

@@ -9,6 +9,7 @@
  * to slots, or loses its last one, changes one seat at most; a failover none.
  */
 #include "membership/members.h"
+#include "slotmap/runs.h"
 
 #include <orrery/slots.h>
 
@@ -171,18 +172,31 @@ orr_members_date_seats(OrrMembers *members, OrrTime now_ns)
     }
 }
 
-void
-orr_members_watch_seats(OrrMembers *members)
+static void
+watch_seats(OrrMembers *members, uint32_t given_up)
 {
     uint32_t owned = 0;
 
-    if (members->seats_watched) {
-        return;
-    }
     for (size_t i = 0; i < members->shard_count; i++) {
-        owned += members->shards[i]->can_vote ? members->shards[i]->slot_count : 0;
+        owned += members->shards[i]->epoch > 0 ? members->shards[i]->slot_count : 0;
     }
-    members->seats_watched = owned == ORR_SLOT_COUNT;
+    members->seats_watched = owned + given_up == ORR_SLOT_COUNT;
+}
+
+void
+orr_members_watch_seats(OrrMembers *members)
+{
+    if (!members->seats_watched) {
+        watch_seats(members, 0);
+    }
+}
+
+void
+orr_members_watch_when_formed(OrrMembers *members, const OrrSlotMap *map)
+{
+    if (!members->seats_watched && orr_slotmap_has_all_claims(map)) {
+        watch_seats(members, orr_slotmap_uncovered(map));
+    }
 }
 
 bool

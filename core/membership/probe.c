@@ -53,6 +53,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->plan_stamp = context->plan_stamp;
     pulse->restore_stage = context->restore_stage;
     pulse->shrunk_ms = context->shrunk_ms;
+    pulse->is_forgotten = context->is_forgotten;
     pulse->has_mixed_voters = context->has_mixed_voters;
     pulse->more_flags |=
         (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |

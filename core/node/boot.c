@@ -78,11 +78,6 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_restored_begin(node, saved->found && saved->file_count > 0);
     node->coordinator->restore(node, saved);
     orr_node_check_config(node, saved);
-    /* Forgotten nodes that return do not say that their votes are new. */
-    if (node->config.settings.voters == ORR_VOTERS_ALL && !node->meets.lacks_config &&
-        !orr_node_is_alone(node) && orr_slotmap_uncovered(context->slotmap) < ORR_SLOT_COUNT) {
-        context->members->seats_watched = true;
-    }
     orr_persist_restore_offsets(node->persist, context->members);
     orr_persist_restore_bans(node->persist, context->members, node->now.mono_ns);
     orr_node_restore_settings(node, saved);
@@ -100,6 +95,10 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_node_rebalance_restore(node);
     orr_node_restore_drained(node, saved->drained);
     orr_node_recount_slots(node);
+    /* Forgotten nodes that return do not say that their votes are new. */
+    if (!node->meets.lacks_config && !orr_node_is_alone(node)) {
+        orr_members_watch_when_formed(context->members, context->slotmap);
+    }
     node->role.followed.was_primary = false;
 }
 

@@ -154,6 +154,7 @@ settle(OrrNode *node, OrrEffects *out)
     }
     orr_node_sync_data_view(node);
     context->awaits_fuller_replica = orr_node_awaits_fuller_replica(node);
+    context->is_forgotten = node->role.forgotten;
     context->knows_minority = orr_node_knows_minority(node);
 
     bool changed = node->change_seen != context->members->change || node->slots.changed;

@@ -78,6 +78,20 @@ hear_epoch(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse, OrrEffec
     }
 }
 
+/* Forgotten nodes that reach only each other must not admit each other. */
+static bool
+speaks_for_cluster(const OrrNode *node, const OrrPulse *pulse)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count && pulse->is_forgotten != 0; i++) {
+        if (orr_member_counts(members->list[i]) && !orr_member_answers(members->list[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* A restarted node does not know when its ban ends, and `peer` may never have heard of it. */
 static bool
 is_ban_over(const OrrNode *node, const OrrMember *peer)
@@ -106,7 +120,8 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     const OrrMember *self = orr_node_self(node);
     OrrTime now_ns = node->now.mono_ns;
 
-    if (node->role.forgotten && message->type == ORR_MESSAGE_PONG && is_ban_over(node, peer)) {
+    if (node->role.forgotten && message->type == ORR_MESSAGE_PONG && is_ban_over(node, peer) &&
+        speaks_for_cluster(node, pulse)) {
         orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
     }
     orr_new_disk_on_pulse(node, peer, pulse);

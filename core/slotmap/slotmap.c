@@ -653,3 +653,15 @@ orr_slotmap_preview(const OrrSlotMap *map, const OrrSlotsRecord *claims, size_t 
     }
     return copy;
 }
+
+bool
+orr_slotmap_has_all_claims(const OrrSlotMap *map)
+{
+    uint32_t count = 0;
+    OrrSlotsRecord run;
+
+    for (uint32_t at = 0; orr_slotmap_next(map, &at, ORR_SLOT_COUNT - 1, &run) == ORR_OK;) {
+        count += run.range.last - run.range.first + 1u;
+    }
+    return count == ORR_SLOT_COUNT;
+}

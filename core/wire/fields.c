@@ -32,6 +32,7 @@ static const Field FIELDS[] = {
     FIELD(23, ORR_BODY_PULSE, pulse.restore_stage),
     FIELD(24, ORR_BODY_PULSE, pulse.has_mixed_voters),
     FIELD(25, ORR_BODY_PULSE, pulse.shrunk_ms),
+    FIELD(26, ORR_BODY_PULSE, pulse.is_forgotten),
     FIELD(32, ORR_BODY_PULSE, pulse.log.id),
     FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
     FIELD(34, ORR_BODY_PULSE, pulse.log.reign),
@@ -43,7 +44,7 @@ static const Field FIELDS[] = {
 };
 
 #define FIELD_SIZE_MAX (2u + 8u) /* no field is an id so far */
-#define BYTE_FIELDS 7u           /* So many have one byte. */
+#define BYTE_FIELDS 8u           /* So many have one byte. */
 #define SHORT_FIELDS 2u          /* So many have two or four bytes. */
 G_STATIC_ASSERT(G_N_ELEMENTS(FIELDS) * FIELD_SIZE_MAX - BYTE_FIELDS * 7 - SHORT_FIELDS * 4 +
                     2 <=

@@ -382,6 +382,7 @@ typedef struct OrrPulse {
     uint8_t reserves_epoch;
     uint16_t max_seats;    /* Optional field: at most so many shards vote; 0 stands for 64. */
     uint8_t restore_stage; /* Optional field: that of OrrContext. */
+    uint8_t is_forgotten;  /* Optional field: that of OrrContext. */
     uint8_t has_mixed_voters; /* Optional field: that of OrrContext. */
     int64_t shrunk_ms;        /* Optional field: that of OrrContext. */
 } OrrPulse;

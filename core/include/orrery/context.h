@@ -103,6 +103,7 @@ typedef struct OrrContext {
     /* The cluster's time at which the node last saw a member leave. It is 0 if none has left,
      * or if the node has lost its list of members. */
     int64_t shrunk_ms;
+    bool is_forgotten;     /* The node has heard that its cluster has forgotten it. */
     bool has_mixed_voters; /* Some member may count other voters than this node. */
 } OrrContext;
 

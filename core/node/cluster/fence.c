@@ -208,8 +208,6 @@ bool
 orr_node_knows_minority(const OrrNode *node)
 {
     return orr_node_awaits_seeds(node) || has_lost_first_members(node) ||
-           (orr_node_misses_most_members(node) && node->coordinator->decides_alone(node) &&
-            node->config.settings.voters == ORR_VOTERS_ALL) ||
            (node->context.is_recovering &&
             orr_members_is_voter(node->context.members, orr_node_self(node))) ||
            ((may_be_replaced(node) || is_new_replica(node)) &&
@@ -482,7 +480,8 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         *awaited = orr_restored_awaited(node);
         return "its directory is a copy, and a member has not answered";
     }
-    if (has_lost_lww_peers(node)) {
+    if (has_lost_lww_peers(node) ||
+        (orr_node_misses_members(node) && node->context.is_recovering)) {
         return "has lost its list of members, and some are still missing";
     }
     if (of_kind != NULL) {

@@ -9,6 +9,7 @@
  * its seeds then show that it had peers. */
 #include "node/base/coordinator.h"
 #include "node/internal.h"
+#include "slotmap/runs.h"
 #include "wire/bytes.h"
 
 /* Of a large cluster, STATE has the first ids of the own shard, and the first of the rest. */
@@ -72,11 +73,12 @@ orr_node_check_config(OrrNode *node, const OrrSavedState *saved)
     while (reader.rest.size >= ORR_ID_SIZE && missing->count < ORR_SAVED_PEERS_MAX) {
         missing->ids[missing->count++] = orr_take_id(&reader);
     }
-    missing->listed_count = missing->count;
     drop_found(node);
     node->context.shrunk_ms = missing->count == 0 ? saved->peers.shrunk_ms : 0;
     node->meets.lacks_config = lacks_file || missing->count > 0;
     node->saved.counting = members->counting;
+    /* The other voters rely on what this one knew of the map, and a peer may know less. */
+    node->context.is_recovering |= missing->count > 0;
 }
 
 bool
@@ -94,12 +96,6 @@ orr_node_misses_member(const OrrNode *node, const OrrId *id)
         }
     }
     return false;
-}
-
-bool
-orr_node_misses_most_members(const OrrNode *node)
-{
-    return 2 * node->saved.missing.count > node->saved.missing.listed_count;
 }
 
 static void
@@ -162,18 +158,6 @@ orr_node_give_up_missing_members(OrrNode *node, OrrEffects *out)
     }
 }
 
-static bool
-knows_claims_of_all_slots(const OrrSlotMap *map)
-{
-    uint32_t count = 0;
-    OrrSlotsRecord run;
-
-    for (uint32_t at = 0; orr_slotmap_next(map, &at, ORR_SLOT_COUNT - 1, &run) == ORR_OK;) {
-        count += run.range.last - run.range.first + 1u;
-    }
-    return count == ORR_SLOT_COUNT;
-}
-
 bool
 orr_node_has_lost_map(const OrrNode *node)
 {
@@ -182,7 +166,7 @@ orr_node_has_lost_map(const OrrNode *node)
     return node->coordinator->decides_alone(node) &&
            (orr_node_misses_members(node) ||
             (members->voters_once > 0 && (2 * members->counting <= node->saved.voters ||
-                                          !knows_claims_of_all_slots(node->context.slotmap))));
+                                          !orr_slotmap_has_all_claims(node->context.slotmap))));
 }
 
 bool

@@ -11,7 +11,6 @@
 typedef struct OrrMissing {
     OrrId ids[ORR_SAVED_PEERS_MAX];
     size_t count;
-    size_t listed_count;
     int64_t listed_ms; /* The list has last changed at this time of the cluster. */
     bool are_gone;     /* An operator or a peer has said so. */
 } OrrMissing;
@@ -28,8 +27,6 @@ void orr_node_give_up_missing_members(OrrNode *node, OrrEffects *out);
 
 bool orr_node_misses_members(const OrrNode *node);
 bool orr_node_misses_member(const OrrNode *node, const OrrId *id);
-/* True if this node and the members that it has found again are at most half of the list. */
-bool orr_node_misses_most_members(const OrrNode *node);
 /* True under `epoch-vote` if this node misses members. It is also true if STATE counts voters
  * whose slots, or half of whom, it has not found again since its start. */
 bool orr_node_has_lost_map(const OrrNode *node);

@@ -56,12 +56,18 @@ is_recovering(const OrrNode *node)
     return node->context.is_recovering && node->context.restore_stage != ORR_RESTORE_ASKS_MAP;
 }
 
+static bool
+has_recovered(const OrrNode *node)
+{
+    return !orr_node_misses_members(node) &&
+           (orr_node_is_alone(node) || (orr_detector_synced(node->detector) &&
+                                        !node->slots.changed && has_heard_enough(node)));
+}
+
 void
 orr_new_disk_settle(OrrNode *node)
 {
-    if (is_recovering(node) && (!runs_epoch_vote(node) || orr_node_is_alone(node) ||
-                                (orr_detector_synced(node->detector) && !node->slots.changed &&
-                                 has_heard_enough(node)))) {
+    if (is_recovering(node) && (!runs_epoch_vote(node) || has_recovered(node))) {
         node->context.is_recovering = false;
         node->change++;
     }

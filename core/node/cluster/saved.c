@@ -146,10 +146,18 @@ on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
     node->change++;
 }
 
+static bool
+is_searching(const OrrNode *node)
+{
+    return (orr_node_is_alone(node) && orr_node_has_lost_peers(node)) ||
+           (node->meets.lacks_config && node->context.is_recovering &&
+            node->context.restore_stage == 0 && !node->context.may_be_wiped);
+}
+
 bool
 orr_node_save_config(OrrNode *node, OrrEffects *out)
 {
-    if (orr_node_is_alone(node) && orr_node_has_lost_peers(node)) {
+    if (is_searching(node)) {
         return false;
     }
     orr_node_save_peers(node, out);
@@ -166,6 +174,9 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
         return;
     }
     node->saved.members_at = ORR_NEVER;
+    if (is_searching(node)) {
+        return;
+    }
     if (orr_node_save_config(node, out)) {
         node->saved.members_change = change;
         node->saved.members_count = node->context.members->count;

@@ -65,7 +65,7 @@ void orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out);
 /* Applies the node's settings to replication. */
 void orr_node_set_replication(OrrNode *node);
 /* Returns true if a write of CONFIG has begun. A node that has lost that file writes no new one
- * while it is alone, so that its next start notices the loss, too. */
+ * until it has found its cluster, so that its next start notices the loss, too. */
 bool orr_node_save_config(OrrNode *node, OrrEffects *out);
 
 #endif

@@ -313,7 +313,7 @@ test_a_founder_without_its_files_waits_for_the_others(void)
 
     box_boot(box, 0);
     run(box, 3 * N);
-    T_TRUE(tells(box, 0, "a member of its lost log"));
+    T_TRUE(tells(box, 0, "the members of its lost log"));
 
     box->nodes[0].silent = false;
     run(box, 3 * N);
