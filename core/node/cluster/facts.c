@@ -195,7 +195,9 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     if (record->incarnation > node->boot.incarnation_reserved + ORR_ADMIT_STEP / 2) {
         orr_node_note_exclusion(node);
     }
-    orr_node_set_forgotten(node, false, out);
+    if (!failed) { /* That verdict may come from other forgotten nodes. */
+        orr_node_set_forgotten(node, false, out);
+    }
     warn_of_duplicate(node, record, out);
     node->role.lost_epochs |= (node->boot.count == 1 || orr_restored_is_waiting(node)) &&
                               record->incarnation > orr_node_self(node)->incarnation;
