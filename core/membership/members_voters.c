@@ -369,13 +369,14 @@ orr_members_note_voter(OrrMembers *members, OrrMember *voter, bool is_new)
         return;
     }
     if (all_vote(members)) {
-        if (voter->learned_vote && voter->fresh_vote != is_new) {
+        if ((voter->learned_vote || (is_new && orr_member_counts(voter))) &&
+            voter->fresh_vote != is_new) {
             set_fresh(members, &voter->fresh_vote, is_new);
         }
         return;
     }
     seat = find_seat(members, voter);
-    if (seat != NULL && seat->learned && seat->fresh != is_new) {
+    if (seat != NULL && (seat->learned || is_new) && seat->fresh != is_new) {
         set_fresh(members, &seat->fresh, is_new);
     }
 }
