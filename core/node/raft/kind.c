@@ -8,7 +8,6 @@
 
 #define WORK_ROUNDS 4
 #define DATAGRAM_BODY_MAX 1024u /* bytes; header, fields and tag fit beside them */
-#define SAVED_SIZE (1u + 3u * 8u + ORR_ID_SIZE + 4u + ORR_FOUNDING_TERMS_SIZE_MAX)
 
 static const OrrCoordinator *const gossip = &orr_epoch_vote_coordinator;
 
@@ -18,43 +17,6 @@ orr_consensus_nonce(OrrNode *node)
     uint64_t clocks = (uint64_t)node->now.mono_ns + ((uint64_t)node->now.wall_ms << 20);
 
     return (orr_rng_next(&node->context.rng) + clocks) | 1;
-}
-
-/* The disk */
-
-void
-orr_consensus_save(OrrNode *node)
-{
-    const OrrConsensusSaved *saved = &node->consensus->saved;
-    uint8_t text[SAVED_SIZE];
-    OrrWriter writer = {text, 0};
-
-    if (saved->needs_log || saved->attempt != 0) { /* or else `epoch-vote` may go on */
-        orr_put_u8(&writer, saved->needs_log);
-        orr_put_u64(&writer, saved->attempt);
-        orr_put_id(&writer, &saved->founder);
-        orr_put_u64(&writer, saved->founder_disk);
-        orr_put_u64(&writer, saved->left_log);
-        orr_put_u32(&writer, saved->first_generation);
-        orr_founding_put_terms(&writer, &saved->terms);
-    }
-    orr_persist_consensus(node->persist, orr_bytes(text, writer.used));
-}
-
-static OrrConsensusSaved
-read_saved(OrrBytes bytes)
-{
-    OrrReader reader = {bytes, false};
-    OrrConsensusSaved saved;
-
-    saved.needs_log = orr_take_u8(&reader) != 0;
-    saved.attempt = orr_take_u64(&reader);
-    saved.founder = orr_take_id(&reader);
-    saved.founder_disk = orr_take_u64(&reader);
-    saved.left_log = orr_take_u64(&reader);
-    saved.first_generation = orr_take_u32(&reader);
-    (void)orr_founding_take_terms(&reader, &saved.terms); /* without voters, nobody renews */
-    return saved;
 }
 
 /* Phases */
@@ -245,7 +207,7 @@ restore_log(OrrNode *node, const OrrSavedState *saved)
     OrrPhase phase;
 
     if (saved->file_count > 0) {
-        self->saved = read_saved(saved->consensus);
+        self->saved = orr_consensus_read_saved(saved->consensus);
         self->commit = saved->commit;
     }
     self->saved.needs_log |= !saved->found || saved->follows_raft;

@@ -16,6 +16,7 @@
  * Gossip goes on to find nodes and to tell their addresses and failures.
  *
  *   kind.c      the table, the phases, and messages
+ *   saved.c     what STATE has about the founding
  *   founding.c  the agreement on the first entry; tests/models/founding.pml
  *   founding_waits.c  the conditions of that agreement
  *   bootstrap.c the permission of an operator for the first log
@@ -330,6 +331,7 @@ orr_consensus_pause(const OrrNode *node, OrrTime since_ns, OrrTime least_ns, Orr
 void orr_consensus_enter(OrrNode *node, OrrPhase phase);
 /* Hands `saved` to STATE; the caller commits. */
 void orr_consensus_save(OrrNode *node);
+OrrConsensusSaved orr_consensus_read_saved(OrrBytes bytes);
 void orr_consensus_send(OrrNode *node, const OrrMember *to, OrrConsensusMessage subtype,
                         OrrMove head, OrrEffects *out);
 /* The head of a message about the log. */

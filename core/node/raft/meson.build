@@ -16,6 +16,7 @@ core_sources += files(
   'relay.c',
   'requests.c',
   'restored.c',
+  'saved.c',
   'switch.c',
   'voters.c',
 )
