@@ -63,6 +63,10 @@ grep -q 'at the same time' out || complain "small runs miss no-lease: $(cat out)
 exits 1 --routine --seed 201 --runs 200 --plant forget-at-once --shrink-runs 0 -o routine
 grep -q 'acknowledged write' out || complain "routine runs miss forget-at-once: $(cat out)"
 
+# These runs forget voters on both sides of a cut.
+exits 1 --owners --seed 1 --runs 200 --plant forgotten-uncounted --shrink-runs 0 -o owners
+grep -q 'at most one' out || complain "--owners misses forgotten-uncounted: $(cat out)"
+
 # Only the hold on an added slot keeps its new owner from serving beside a cut-off lww member.
 exits 1 --reassign --seed 1 --runs 25 --set replication=lww --set coordination=raft --plant added-unheld --shrink-runs 0 -o held
 grep -q 'at most one node serves' out || complain "--reassign misses added-unheld: $(cat out)"
