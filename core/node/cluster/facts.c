@@ -81,8 +81,6 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
     if (node->role.forgotten != forgotten) {
         if (forgotten) {
             orr_stranded_on_forgotten(node, out);
-            /* The others may admit it again, and then count its vote as a new one. */
-            orr_members_note_voter(node->context.members, orr_node_self(node), true);
         }
         orr_node_note_exclusion(node);
         node->role.forgotten = forgotten;

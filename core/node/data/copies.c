@@ -156,9 +156,9 @@ orr_copies_contact(const OrrNode *node, const OrrShard *shard)
     }
     primary = orr_members_primary_of(node->context.members, shard);
     /* This node assumes that the others are set as it is. Replicas that are set to async accept
-     * no writes, and would send a client to each other. */
+     * no writes, and would send a client to each other. So would members that miss others. */
     if (!orr_replication_kind(&node->config.settings)->merges ||
-        (shard == self->shard && (!node->era.kind->merges || orr_node_has_lost_peers(node))) ||
+        (shard == self->shard && (!node->era.kind->merges || node->saved.missing.count > 0)) ||
         (primary != NULL && can_be_reached(node, primary))) {
         return primary;
     }

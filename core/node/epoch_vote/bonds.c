@@ -407,6 +407,9 @@ orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
     } else {
         forget_electors(node, out);
     }
+    if (node->role.forgotten) { /* If the others admit it again, its vote is a new one. */
+        orr_members_note_voter(node->context.members, orr_node_self(node), true);
+    }
     if (moment != ORR_STORE_STILL) {
         save_voters(node, in_time, out);
         save_departures(node, in_time, out);
