@@ -70,6 +70,9 @@ void orr_members_vote_ends(OrrMembers *members, const OrrId *id, bool fresh);
 void orr_members_watch_when_formed(OrrMembers *members, const OrrSlotMap *map);
 /* A voter that this node has never known as one is forgotten, or has no primary. */
 void orr_members_miss_voter(OrrMembers *members, const OrrId *id);
+/* The member says that it was forgotten. So its vote is new, even if this node has missed that.
+ */
+void orr_members_note_forgotten_voter(OrrMembers *members, OrrMember *voter);
 /* True if the vote of this member is new here, but not to itself, and no majority knows of it
  * yet. It may have been forgotten unawares, and then counts the voters of that time. */
 bool orr_members_has_missed_removal(const OrrMembers *members, const OrrMember *voter);

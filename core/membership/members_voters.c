@@ -355,8 +355,8 @@ set_fresh(OrrMembers *members, bool *fresh, bool is_new)
     }
 }
 
-void
-orr_members_note_voter(OrrMembers *members, OrrMember *voter, bool is_new)
+static void
+note_voter(OrrMembers *members, OrrMember *voter, bool is_new, bool was_forgotten)
 {
     OrrSeat *seat;
 
@@ -369,16 +369,28 @@ orr_members_note_voter(OrrMembers *members, OrrMember *voter, bool is_new)
         return;
     }
     if (all_vote(members)) {
-        if ((voter->learned_vote || (is_new && orr_member_counts(voter))) &&
+        if ((voter->learned_vote || (was_forgotten && orr_member_counts(voter))) &&
             voter->fresh_vote != is_new) {
             set_fresh(members, &voter->fresh_vote, is_new);
         }
         return;
     }
     seat = find_seat(members, voter);
-    if (seat != NULL && (seat->learned || is_new) && seat->fresh != is_new) {
+    if (seat != NULL && (seat->learned || was_forgotten) && seat->fresh != is_new) {
         set_fresh(members, &seat->fresh, is_new);
     }
+}
+
+void
+orr_members_note_voter(OrrMembers *members, OrrMember *voter, bool is_new)
+{
+    note_voter(members, voter, is_new, false);
+}
+
+void
+orr_members_note_forgotten_voter(OrrMembers *members, OrrMember *voter)
+{
+    note_voter(members, voter, true, true);
 }
 
 bool

@@ -365,7 +365,9 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     bool is_new = (pulse->flags & ORR_PULSE_NEW_VOTER) != 0;
 
     /* A voter that is no longer new may have learned of elections since its last grant. */
-    if (is_new || same_members) {
+    if (is_new && pulse->is_forgotten != 0) {
+        orr_members_note_forgotten_voter(members, peer);
+    } else if (is_new || same_members) {
         orr_members_note_voter(members, peer, is_new);
     }
     orr_members_note_knowing(members, peer, same_members, same_slots,

@@ -1,5 +1,6 @@
 /* bonds.c - what binds a node over its restarts: to whom it promised a shard, by whom it was
  * elected, how many have a vote. */
+#include "membership/members.h"
 #include "node/cluster/other_settings.h"
 #include "node/epoch_vote/kind.h"
 
@@ -408,7 +409,7 @@ orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
         forget_electors(node, out);
     }
     if (node->role.forgotten) { /* If the others admit it again, its vote is a new one. */
-        orr_members_note_voter(node->context.members, orr_node_self(node), true);
+        orr_members_note_forgotten_voter(node->context.members, orr_node_self(node));
     }
     if (moment != ORR_STORE_STILL) {
         save_voters(node, in_time, out);
