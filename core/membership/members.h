@@ -54,6 +54,16 @@ bool orr_members_seats_differ(const OrrMembers *members, uint32_t max_voters, ui
  * ORR_MERGE_CHANGED, or ORR_MERGE_REFUSED if `ids` is empty or one of them is no member. */
 OrrMerge orr_members_name_voters(OrrMembers *members, const OrrId *ids, size_t count,
                                  const OrrId *previous, size_t previous_count);
+/* This OrrElectorTest is true if the voter has stored the present set of voters. */
+bool orr_members_knows_voters(const OrrMembers *members, const OrrMember *voter,
+                              const void *context);
+void orr_members_hash_voter(OrrMembers *members, const OrrId *id, bool votes);
+/* Returns 0 if a log names the voters. A failover does not change the digest. */
+uint32_t orr_members_voters_digest(const OrrMembers *members);
+/* True if a lease or vote that came with this digest may be counted. */
+bool orr_members_shares_voters(const OrrMembers *members, const OrrMember *voter,
+                               uint32_t digest);
+
 /* True if votes belong to members, and not to the seats of shards. */
 static inline bool
 orr_members_vote_in_person(const OrrMembers *members)

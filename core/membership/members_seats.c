@@ -55,6 +55,9 @@ static void
 set_seated(OrrMembers *members, OrrShard *shard, bool seated)
 {
     shard->seated = seated;
+    if (members->settings->voters == ORR_VOTERS_PRIMARIES) {
+        orr_members_hash_voter(members, &shard->id, seated);
+    }
     orr_members_tally(members, orr_members_primary_of(members, shard));
 }
 

@@ -287,6 +287,7 @@ set_tally(OrrMembers *members, OrrMember *member, uint8_t tally)
         members->voters_change++;
         votes ? add_grant(members, member) : remove_grant(members, member);
         if (members->settings->voters == ORR_VOTERS_ALL) {
+            orr_members_hash_voter(members, &member->id, votes);
             note_vote(members, member, votes);
         }
     }

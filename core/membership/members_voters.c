@@ -14,6 +14,10 @@
  * when such a majority has known it for as long as leases last. Who knows the same as this
  * node (by its digests) and says that it is settled has found that out for both.
  *
+ * A node that has missed a settled change still counts the former voters. Each of their
+ * majorities has a voter that knows the change. So leases and votes carry a digest of the
+ * sender's voters, and count only at a node that has the same.
+ *
  * To know a change, a voter must know the same primaries, too. The previous voters may have
  * elected one, and a majority of the present voters need not include any of them.
  *
@@ -240,13 +244,37 @@ orr_members_agree(const OrrMembers *members, OrrElectorTest *test, const void *c
     return yes > count / 2 && yes_now > now / 2 && (before == 0 || yes_before > before / 2);
 }
 
+/* Comparing */
+
+void
+orr_members_hash_voter(OrrMembers *members, const OrrId *id, bool votes)
+{
+    members->voter_hashes += votes ? orr_hash_of_id(id) : -orr_hash_of_id(id);
+}
+
+uint32_t
+orr_members_voters_digest(const OrrMembers *members)
+{
+    return members->voters_named ? 0 : MAX((uint32_t)(members->voter_hashes >> 32), 1);
+}
+
+/* Earlier releases send no digest. Nodes with other settings never have the same voters, and
+ * node/cluster/other_settings.c guards them. */
+bool
+orr_members_shares_voters(const OrrMembers *members, const OrrMember *voter, uint32_t digest)
+{
+    return digest == 0 || members->voters_named || voter->probe.has_other_voters ||
+           digest == orr_members_voters_digest(members);
+}
+
 /* Settling */
 
-static bool
-knows_voters(const OrrMembers *members, const OrrMember *voter, const void *context)
+bool
+orr_members_knows_voters(const OrrMembers *members, const OrrMember *voter, const void *context)
 {
     (void)context;
-    return voter == members->self || voter->seats_known == members->seats_change;
+    return voter == members->self ? !members->has_unsaved_voters
+                                  : voter->seats_known == members->seats_change;
 }
 
 static bool
@@ -257,7 +285,8 @@ all_know(const OrrMembers *members)
     for (uint32_t i = 0; i < count; i++) {
         OrrElector elector = orr_members_elector(members, i);
 
-        if (elector.member == NULL || !knows_voters(members, elector.member, NULL)) {
+        if (elector.member == NULL ||
+            !orr_members_knows_voters(members, elector.member, NULL)) {
             return false;
         }
     }
@@ -302,7 +331,7 @@ orr_members_firm_up(OrrMembers *members, OrrTime now_ns, OrrTime term_ns)
     if (orr_members_is_settled(members) || members->voters_named || !may_settle(members)) {
         return;
     }
-    majority = orr_members_agree(members, knows_voters, NULL);
+    majority = orr_members_agree(members, orr_members_knows_voters, NULL);
     if (members->firm_since == 0 && majority) {
         members->firm_since = now_ns;
     }

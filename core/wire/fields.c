@@ -33,6 +33,8 @@ static const Field FIELDS[] = {
     FIELD(24, ORR_BODY_PULSE, pulse.has_mixed_voters),
     FIELD(25, ORR_BODY_PULSE, pulse.shrunk_ms),
     FIELD(26, ORR_BODY_PULSE, pulse.is_forgotten),
+    FIELD(27, ORR_BODY_PULSE, pulse.voters_digest),
+    FIELD(27, ORR_BODY_VOTE, vote.voters_digest),
     FIELD(32, ORR_BODY_PULSE, pulse.log.id),
     FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
     FIELD(34, ORR_BODY_PULSE, pulse.log.reign),
@@ -45,7 +47,7 @@ static const Field FIELDS[] = {
 
 #define FIELD_SIZE_MAX (2u + 8u) /* no field is an id so far */
 #define BYTE_FIELDS 8u           /* So many have one byte. */
-#define SHORT_FIELDS 2u          /* So many have two or four bytes. */
+#define SHORT_FIELDS 4u          /* So many have two or four bytes. */
 G_STATIC_ASSERT(G_N_ELEMENTS(FIELDS) * FIELD_SIZE_MAX - BYTE_FIELDS * 7 - SHORT_FIELDS * 4 +
                     2 <=
                 ORR_FIELDS_SIZE_MAX);

@@ -11,7 +11,7 @@
 
 #include <orrery/bus.h>
 
-#define ORR_FIELDS_SIZE_MAX 168u
+#define ORR_FIELDS_SIZE_MAX 180u
 
 /* Writes the fields of this body that are not 0, and the size of them; nothing if all are. */
 void orr_put_fields(OrrWriter *writer, const OrrMessage *message);

@@ -9,6 +9,7 @@
 
 #include "base/like.h"
 #include "membership/lease_length.h"
+#include "membership/members.h"
 #include "membership/tell.h"
 
 #include <glib.h>
@@ -429,6 +430,9 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
     }
     switch ((OrrVoteVerdict)vote->verdict) {
     case ORR_VOTE_GRANTED:
+        if (!orr_members_shares_voters(members, voter, vote->voters_digest)) {
+            return; /* The candidate asks again, and gossip reconciles the two meanwhile. */
+        }
         orr_epoch_vote_put_ballot(self, voter, BALLOT_GRANTED);
         if (orr_accord_is_in_vote(&self->leases, vote)) {
             orr_members_set_leased(members, voter, MAX(voter->probe.leased, self->asked_at));

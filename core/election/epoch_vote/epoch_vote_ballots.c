@@ -1,6 +1,8 @@
 /* epoch_vote_ballots.c - what the voters answered to a candidate, and whether it is enough. */
 #include "election/epoch_vote/epoch_vote.h"
 
+#include "membership/members.h"
+
 #include <glib.h>
 
 Ballot
@@ -38,6 +40,13 @@ has_granted(const OrrMembers *members, const OrrMember *voter, const void *conte
 {
     (void)members;
     return orr_epoch_vote_ballot(context, voter) == BALLOT_GRANTED;
+}
+
+static bool
+has_granted_or_knows(const OrrMembers *members, const OrrMember *voter, const void *context)
+{
+    return has_granted(members, voter, context) ||
+           orr_members_knows_voters(members, voter, NULL);
 }
 
 /* Half of the votes that there are come from those who had a seat a node timeout ago. Only the
@@ -78,10 +87,14 @@ orr_epoch_vote_will_last(const EpochVote *self, OrrTime now_ns)
 {
     const OrrMembers *members = self->base.context->members;
 
-    return (self->flags & ORR_VOTE_CONSENT) != 0 ||
-           (!self->base.context->knows_minority && has_old_votes(self, now_ns) &&
-            outweighs_removed(self) &&
-            (orr_members_is_settled(members) || orr_members_agree(members, has_granted, self)));
+    /* A primary may forget its consent in a restart, and then count the former voters. */
+    if ((self->flags & ORR_VOTE_CONSENT) != 0) {
+        return orr_members_is_settled(members) ||
+               orr_members_agree(members, has_granted_or_knows, self);
+    }
+    return !self->base.context->knows_minority && has_old_votes(self, now_ns) &&
+           outweighs_removed(self) &&
+           (orr_members_is_settled(members) || orr_members_agree(members, has_granted, self));
 }
 
 /* O(n): no voter is counted that has not answered in this epoch, and none twice. */

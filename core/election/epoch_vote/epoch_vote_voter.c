@@ -183,6 +183,7 @@ send_vote(EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candidate,
         size += orr_accord_encode_vote(&self->leases, &request->shard, facts + size,
                                        sizeof facts - size);
         message.vote.facts = orr_bytes(facts, size);
+        message.vote.voters_digest = orr_members_voters_digest(context->members);
     } else if (candidate->shard->epoch > 0) {
         OrrFact fact = orr_shard_fact(candidate->shard);
 

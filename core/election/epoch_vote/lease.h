@@ -36,7 +36,8 @@
  *               know the new ones or a majority of the previous voters has known them for N
  *               (orr_members_firm_up()). The new voter stores on disk that it is new and
  *               reports it in its probes, so that nodes that restart or join meanwhile do not
- *               take it for an old one.
+ *               take it for an old one. A voter knows a new one only when it has stored it, and
+ *               its grants then count only at nodes that know it, too.
  *   removed     A voter that is forgotten or loses its last slots no longer votes. If a
  *               minority were told to forget the others, it would be a majority. So until a
  *               majority of the previous voters knows of the change, a majority of the

@@ -2,6 +2,7 @@
 #include "election/epoch_vote/lease.h"
 
 #include "membership/lease_length.h"
+#include "membership/members.h"
 
 #include <glib.h>
 
@@ -102,6 +103,7 @@ grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPu
         peer->probe.yielded = 0;
         answer->flags |= ORR_PULSE_LEASE;
         answer->rival_epoch = orr_lease_rival_epoch(peer);
+        answer->voters_digest = orr_members_voters_digest(leases->context->members);
     }
 }
 
@@ -129,9 +131,10 @@ static void
 on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
 {
     OrrLeases *leases = owner;
-    bool is_granted = (answer->flags & ORR_PULSE_LEASE) != 0 && sent_ns > peer->probe.leased &&
-                      sent_ns > leases->renewed_at &&
-                      orr_lease_length_waits(leases->context, answer);
+    bool is_granted =
+        (answer->flags & ORR_PULSE_LEASE) != 0 && sent_ns > peer->probe.leased &&
+        sent_ns > leases->renewed_at && orr_lease_length_waits(leases->context, answer) &&
+        orr_members_shares_voters(leases->context->members, peer, answer->voters_digest);
 
     if (is_granted) {
         orr_members_set_leased(leases->context->members, peer, sent_ns);

@@ -385,6 +385,8 @@ typedef struct OrrPulse {
     uint8_t is_forgotten;  /* Optional field: that of OrrContext. */
     uint8_t has_mixed_voters; /* Optional field: that of OrrContext. */
     int64_t shrunk_ms;        /* Optional field: that of OrrContext. */
+    /* Optional field of a PONG that grants a lease: a digest of the sender's set of voters. */
+    uint32_t voters_digest;
 } OrrPulse;
 
 typedef enum OrrRefusal {
@@ -456,7 +458,8 @@ typedef struct OrrVote {
     uint64_t epoch;  /* of the request */
     uint8_t verdict; /* OrrVoteVerdict, election.h */
     uint64_t current_epoch;
-    OrrBytes facts; /* facts that the candidate may not know yet */
+    OrrBytes facts;         /* facts that the candidate may not know yet */
+    uint32_t voters_digest; /* Optional field: a digest of the sender's set of voters. */
 } OrrVote;
 
 typedef struct OrrHandover {

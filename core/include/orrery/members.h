@@ -339,6 +339,9 @@ typedef struct OrrMembers {
     /* This limit replaces settings.max_voters, unless it is 0. Set it before any shard votes.
      */
     uint32_t max_seats;
+    uint64_t voter_hashes; /* This is the sum of the hashes of the ids that have a vote. */
+    /* A restart would forget a new voter, so this node does not yet count as knowing it. */
+    bool has_unsaved_voters;
 } OrrMembers;
 
 /* Creates a table that contains only this node, as a member of `shard`. The caller frees it.

@@ -142,6 +142,7 @@ apply_claim(OrrNode *node, const OrrSlotsRecord *claim, const OrrMapChange *chan
     uint64_t before = orr_slotmap_change(context->slotmap);
     const OrrId *own = &orr_node_self(node)->shard->id;
     uint32_t owned = orr_slotmap_count(context->slotmap, own);
+    bool is_first = orr_slotmap_count(context->slotmap, &claim->shard) == 0;
 
     note_epoch(node, claim->version);
     (void)orr_members_shard(context->members, &claim->shard);
@@ -156,6 +157,7 @@ apply_claim(OrrNode *node, const OrrSlotsRecord *claim, const OrrMapChange *chan
         return;
     }
     node->slots.changed = true;
+    orr_node_note_new_voters(node, is_first);
     node->slots.own_changed |=
         orr_id_equal(&claim->shard, own) || orr_slotmap_count(context->slotmap, own) != owned;
     if (orr_slotmap_count(context->slotmap, own) < owned) {
@@ -216,8 +218,8 @@ apply_move(OrrNode *node, OrrMapWork *work, const OrrMapChange *change, OrrEffec
     return ORR_MERGE_CHANGED;
 }
 
-OrrMerge
-orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+static OrrMerge
+apply_change(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
     switch (change->type) {
     case ORR_MAP_MEET:
@@ -260,4 +262,13 @@ orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         return ORR_MERGE_CHANGED;
     }
     g_assert_not_reached();
+}
+
+OrrMerge
+orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrMerge verdict = apply_change(node, change, out);
+
+    orr_node_note_new_voters(node, false);
+    return verdict;
 }

@@ -146,6 +146,64 @@ on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
     node->change++;
 }
 
+/* A replica of a shard with a vote may get that vote at any time. */
+void
+orr_node_note_new_voters(OrrNode *node, bool expects_seat)
+{
+    OrrMembers *members = node->context.members;
+    bool all_vote = members->settings->voters == ORR_VOTERS_ALL;
+    bool may_vote = all_vote || members->self->shard->seated || members->departed_count > 0;
+
+    members->has_unsaved_voters |=
+        node->life == ORR_LIFE_UP && may_vote && !members->voters_named &&
+        ((expects_seat && !all_vote && members->seats_watched) ||
+         (members->fresh_seats > 0 && members->voter_hashes != node->saved.voter_hashes.saved));
+}
+
+static void
+on_voters_stored(void *owner, OrrStatus status, uint64_t hashes, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    (void)out;
+    if (status == ORR_OK && node->saved.voter_hashes.saved != hashes) {
+        node->saved.voter_hashes.saved = hashes;
+        node->context.members->has_unsaved_voters = false;
+        orr_node_note_new_voters(node, node->slots.changed);
+        node->change++;
+    }
+}
+
+/* The housekeeping repeats a write that has failed. */
+static void
+hurry_voters(OrrNode *node)
+{
+    OrrMembers *members = node->context.members;
+
+    members->has_unsaved_voters &= node->slots.changed;
+    orr_node_note_new_voters(node, false);
+    if (members->has_unsaved_voters &&
+        node->saved.voter_hashes.wanted != members->voter_hashes &&
+        orr_persist_config_op(node->persist) == 0) {
+        node->saved.voter_hashes.wanted = members->voter_hashes;
+        node->saved.members_at = node->now.mono_ns;
+    }
+}
+
+static void
+await_voters(OrrNode *node, OrrEffects *out)
+{
+    uint64_t op = orr_persist_config_op(node->persist);
+    uint64_t hashes = node->context.members->voter_hashes;
+
+    if (op == 0) {
+        on_voters_stored(node, ORR_OK, hashes, node->now, out);
+    } else {
+        (void)orr_gate_hold(node->gate, op, on_voters_stored, node, hashes);
+    }
+}
+
 static bool
 is_searching(const OrrNode *node)
 {
@@ -182,6 +240,7 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
         node->saved.members_count = node->context.members->count;
         node->saved.mates = sum_of_mates(node);
         assignments = node->saved.assignments;
+        await_voters(node, out);
     }
     if (orr_persist_config_op(node->persist) == 0) {
         set_unsaved(node, false);
@@ -213,6 +272,7 @@ orr_node_hurry_members(OrrNode *node)
     if (node->life != ORR_LIFE_UP) {
         return;
     }
+    hurry_voters(node);
     /* After a restart behind a cut, the node waits only for the mates that its disk names. */
     if (node->saved.members_change != node->context.members->change &&
         node->saved.members_count != 0 && node->saved.mates != sum_of_mates(node)) {

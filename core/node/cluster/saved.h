@@ -20,6 +20,11 @@ typedef struct OrrSaved {
         bool failed;
     } needed;
     bool has_lww_member; /* The state file has this value; see merging_members.c. */
+    /* These are values of OrrMembers.voter_hashes. */
+    struct {
+        uint64_t wanted; /* The node has asked for a write of CONFIG with these voters. */
+        uint64_t saved;
+    } voter_hashes;
     OrrMissing missing;
     size_t counting;         /* The node had this many members after its last step. */
     bool lacks_assignment;   /* The disk lacks the map of orr_node_save_assignment(). */
@@ -52,7 +57,10 @@ void orr_node_save_own_slots(OrrNode *node, OrrEffects *out);
  * majority of the voters confirms its map, so the node confirms none until it has synced a
  * `true`. */
 void orr_node_save_lww_member(OrrNode *node, bool has_one, OrrEffects *out);
-/* The node stores a new member of the cluster, or of its own shard, soon. */
+/* Keeps the node from confirming new voters until they are stored. `expects_seat` says that a
+ * shard has got its first slots, which the table of members has yet to count. */
+void orr_node_note_new_voters(OrrNode *node, bool expects_seat);
+/* The node stores a new voter now, and a new member of the cluster or of its own shard soon. */
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */
 void orr_node_save_epoch(OrrNode *node, OrrEffects *out);
