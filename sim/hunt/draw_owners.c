@@ -8,6 +8,8 @@
  */
 #include "timeline.h"
 
+#include <orrery/slots.h>
+
 #define FOR "  for {lasts}"
 #define MAYBE_FOR "{|" FOR "}"
 #define OTHERS "{anyone}{|| {anyone}| {anyone} {anyone}} except {node}"
@@ -24,6 +26,8 @@ static const SimHuntRow cuts[] = {
     {2, "partition {{split}|{split}|bridge}" MAYBE_FOR, HUNT_NODES, 0, 0, NULL},
     {3, "heal all; isolate {node}{| {anyone}| {anyone} {anyone}}", 0, 0, 0, NULL},
     {1, "latency {node} {arrow} any {30|150}ms", 0, 0, 0, NULL},
+    {2, "drop {any -> {node}|{node} -> any} {all|control|update} {30|60}%" MAYBE_FOR, 0, 0, 0,
+     NULL},
     {1, "disk {full {node}|slow {node} sync {50|300}ms}" MAYBE_FOR, 0, 0, 0, NULL},
     {0},
 };
@@ -112,6 +116,26 @@ static const SimHuntRow commands[] = {
     {0},
 };
 
+/* The majority gives these commands while a node is cut off. */
+static const SimHuntRow changes_of_voters[] = {
+    {3, "forget {anyone} on {rival}", 0, HUNT_LWW, 0, NULL},
+    {1, "drain {node} strategy immediate", HUNT_SHARDS, 0, 0, NULL},
+    {2, "admin {node} CLUSTER MIGRATESLOTS SLOTSRANGE {busy-range} NODE {anyone}", 0, 0, 0,
+     NULL},
+    {2, "failover {anyone}", HUNT_REPLICAS, 0, 0, NULL},
+    {1, "meet {anyone} via {rival}", 0, 0, 0, NULL},
+    {0},
+};
+
+/* A node that returns gets the answers to its probes before it gets the news. */
+static const SimHuntRow bad_links[] = {
+    {4, "drop any -> {node} {all|control} {30|50|70}%", 0, 0, 0, NULL},
+    {4, "drop any -> {node} update 100%", 0, 0, 0, NULL},
+    {1, "latency {node} {arrow} any {30|150}ms", 0, 0, 0, NULL},
+    {1, "kill {node}" AGAIN, 0, 0, 0, NULL},
+    {0},
+};
+
 /* Only `bootstrap: manual` keeps any number of empty nodes from founding a second cluster. */
 static const SimHuntRow wipes[] = {
     {6, "kill {node}{|| {anyone}} losing {disk|disk|id}" AGAIN, 0, 0, 0, NULL},
@@ -152,9 +176,18 @@ name_nodes(SimDraw *draw)
                       cluster->nodes[cluster->shards[draw->away].primary].name);
 }
 
+static void
+draw_line(Timeline *self, const char *text, const char *victims, unsigned at_ms,
+          unsigned lasts_ms)
+{
+    const SimHuntRow rows[] = {{1, text, 0, 0, 0, NULL}, {0}};
+
+    sim_draw_from(self, rows, victims, at_ms, lasts_ms);
+}
+
 /* In a siege, the owner mostly keeps running while operators try to replace it. */
 static void
-draw_commands(Timeline *self, unsigned at_ms, bool is_siege)
+draw_commands(Timeline *self, const char *count, unsigned at_ms, bool is_siege)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
@@ -173,7 +206,7 @@ draw_commands(Timeline *self, unsigned at_ms, bool is_siege)
             g_ptr_array_add(rows, (gpointer)(uintptr_t)row);
         }
     }
-    for (unsigned i = sim_templates_number(templates, "{8|16|32}"); i > 0; i--) {
+    for (unsigned i = sim_templates_number(templates, count); i > 0; i--) {
         g_autofree char *taker = sim_templates_expand(templates, TAKER);
         unsigned lasts_ms = sim_draw_between_ms(draw, 0, 300);
 
@@ -191,23 +224,105 @@ draw_commands(Timeline *self, unsigned at_ms, bool is_siege)
     }
 }
 
-void
-sim_draw_owners(Timeline *self)
+/* Returns the time at which the last spare has joined. Under `voters: primaries` a spare needs
+ * a slot for its vote. */
+static unsigned
+draw_new_voters(Timeline *self, unsigned at_ms)
+{
+    SimDraw *draw = self->draw;
+    const SimScenario *cluster = draw->cluster;
+
+    for (unsigned i = 0; i < cluster->node_count; i++) {
+        unsigned slot = (2 * draw->away + 1) * ORR_SLOT_COUNT / (2 * cluster->shard_count) + i;
+        g_autofree char *move = NULL;
+
+        if (!cluster->nodes[i].spare || sim_templates_chance(&draw->templates, 10)) {
+            continue;
+        }
+        move = g_strdup_printf(
+            "admin {rival} CLUSTER MIGRATESLOTS SLOTSRANGE %u %u NODE {node}", slot, slot);
+        draw_line(self, "join {node}", cluster->nodes[i].name, at_ms, 0);
+        at_ms += sim_draw_between_ms(draw, 30, 100);
+        draw_line(self, move, cluster->nodes[i].name, at_ms, 0);
+    }
+    return at_ms;
+}
+
+/* The partition tends to leave `absent` with most of the first members, and to put its mates
+ * and the spares on the far side. */
+static void
+name_sides(SimDraw *draw, const char *absent)
+{
+    const SimScenario *cluster = draw->cluster;
+    g_autoptr(GString) near = g_string_new(absent);
+    g_autoptr(GString) far = g_string_new(NULL);
+
+    while (far->len == 0) {
+        g_string_assign(near, absent);
+        for (unsigned i = 0; i < cluster->node_count; i++) {
+            const SimNodeSpec *node = &cluster->nodes[i];
+            bool is_mate =
+                !node->spare && node->role != ORR_ROLE_WITNESS && node->shard == draw->home;
+            bool is_far =
+                sim_templates_chance(&draw->templates, node->spare || is_mate ? 85 : 35);
+
+            if (strcmp(node->name, absent) != 0) {
+                g_string_append_printf(is_far ? far : near, " %s", node->name);
+            }
+        }
+    }
+    sim_templates_set(&draw->templates, "near", near->str);
+    sim_templates_set(&draw->templates, "far", far->str + 1);
+}
+
+/* A member misses changes of the voters, and returns to one side of a partition:
+ *
+ *     |------------ the member is cut off ------------|---- its links are bad ----
+ *         ^  ^  ^ the voters change    |---------------- the partition -----------
+ */
+static void
+draw_absence(Timeline *self, unsigned at_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    g_autofree char *absent = sim_templates_expand(templates, "{{owner}|{member}}");
+    unsigned begin_ms = at_ms;
+
+    if (sim_templates_chance(templates, 50)) {
+        draw_line(self, "admin shard {shard} CONFIG SET cluster-replica-no-failover yes", "", 0,
+                  0);
+    }
+    at_ms = draw_new_voters(self, at_ms + sim_draw_between_ms(draw, 0, 200));
+    for (unsigned i = sim_templates_number(templates, "{0|0|1|2|4}"); i > 0; i--) {
+        at_ms += sim_draw_between_ms(draw, 0, 300);
+        sim_draw_from(self, changes_of_voters, "{{rival}|{primary}}", at_ms, 0);
+    }
+    at_ms += sim_draw_between_ms(draw, 0, 400);
+    name_sides(draw, absent);
+    draw_line(self, "partition {near} | {far}", "", at_ms, 0);
+    if (sim_templates_chance(templates, 40)) { /* These nodes forget what they have heard. */
+        draw_line(self, "disk {full {near}|slow {near} sync 30s}" FOR, "", begin_ms,
+                  at_ms + 1 - begin_ms);
+        draw_line(self, "power off {near}" AGAIN, "", at_ms, draw->timeout_ms);
+    }
+    for (unsigned i = 0; i < 2; i++) {
+        at_ms += sim_draw_between_ms(draw, 50, 200);
+        draw_line(self, "{failover {member} force|admin {node} {set-slot} NODE {node}}",
+                  "{anyone}", at_ms, 0);
+    }
+    at_ms += sim_draw_between_ms(draw, 0, 300);
+    draw_line(self, "isolate {node}" FOR, absent, begin_ms, at_ms - begin_ms);
+    sim_draw_from(self, bad_links, absent, at_ms, 0);
+    draw_commands(self, "{2|4|8}", at_ms, true);
+}
+
+static void
+draw_cuts_and_commands(Timeline *self, unsigned begin_ms)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
     bool is_siege = sim_templates_chance(templates, 60);
-    unsigned begin_ms = sim_draw_between_ms(draw, 100, 400);
-    g_autofree char *length = NULL;
 
-    name_nodes(draw);
-    sim_draw_aim_at(draw, draw->home);
-    /* Nodes decide some cases by whether a shard has data. */
-    if (sim_draft_find(draw->draft, "workload") == NULL &&
-        (draw->traits & HUNT_REFUSALS) == 0 && sim_templates_chance(templates, 60)) {
-        sim_draw_add_fleet(draw, "old",
-                           "clients 1  rate 10/s  keys uniform 20  preload 20  until 300ms");
-    }
     if (is_siege) {
         sim_draw_from(self, weakenings, "", 0, 0);
         for (unsigned i = sim_templates_number(templates, "{0|1|2|4}"); i > 0; i--) {
@@ -223,7 +338,31 @@ sim_draw_owners(Timeline *self)
         sim_draw_from(self, cuts, "{{primary}|{anyone}}", at_ms,
                       sim_draw_between_ms(draw, 200, 800));
     }
-    draw_commands(self, begin_ms, is_siege);
+    draw_commands(self, "{8|16|32}", begin_ms, is_siege);
+}
+
+void
+sim_draw_owners(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned begin_ms = sim_draw_between_ms(draw, 100, 400);
+    g_autofree char *length = NULL;
+
+    name_nodes(draw);
+    sim_draw_aim_at(draw, draw->home);
+    /* Nodes decide some cases by whether a shard has data. */
+    if (sim_draft_find(draw->draft, "workload") == NULL &&
+        (draw->traits & HUNT_REFUSALS) == 0 && sim_templates_chance(templates, 60)) {
+        sim_draw_add_fleet(draw, "old",
+                           "clients 1  rate 10/s  keys uniform 20  preload 20  until 300ms");
+    }
+    if (draw->cluster->node_count > 1 &&
+        sim_templates_chance(templates, (draw->traits & HUNT_SPARES) != 0 ? 40 : 10)) {
+        draw_absence(self, begin_ms);
+    } else {
+        draw_cuts_and_commands(self, begin_ms);
+    }
     length = g_strdup_printf("%ums", self->last_ms + 3 * draw->timeout_ms);
     sim_draft_set(draw->draft, "run", length);
     sim_draw_each(draw, expectations, sim_draw_append);

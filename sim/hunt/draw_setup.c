@@ -91,7 +91,8 @@ void
 sim_draw_cluster(SimDraw *self)
 {
     SimTemplates *templates = &self->templates;
-    unsigned spares = sim_templates_number(templates, "{0|0|1|2}");
+    unsigned spares = sim_templates_number(
+        templates, self->size == SIM_HUNT_OWNERS ? "{0|0|1|2|2|3}" : "{0|0|1|2}");
     unsigned nodes = 0;
 
     set_key(self, "cluster.nodes", "n1");
