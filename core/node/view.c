@@ -142,6 +142,33 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     return true;
 }
 
+uint32_t
+orr_tap_first_held_slot(const OrrNode *node)
+{
+    bool holds = node->life == ORR_LIFE_UP &&
+                 (node->slots.added.count > 0 || node->slots.heritage_version != 0);
+    OrrSlotsRecord run;
+
+    for (uint32_t at = 0; holds && orr_slotmap_next(node->context.slotmap, &at,
+                                                    ORR_SLOT_COUNT - 1, &run) == ORR_OK;) {
+        OrrSlotView view = orr_slotmap_get(node->context.slotmap, run.range.first);
+
+        if (!orr_node_owns(node, run.range.first)) {
+            continue;
+        }
+        if (orr_node_awaits_heritage(node, &view)) {
+            return run.range.first;
+        }
+        if (orr_slot_set_overlaps(&node->slots.added, run.range)) {
+            while (!orr_slot_set_has(&node->slots.added, run.range.first)) {
+                run.range.first++;
+            }
+            return run.range.first;
+        }
+    }
+    return ORR_SLOT_COUNT;
+}
+
 /* Each condition above that depends on the slot must end the range here. */
 uint16_t
 orr_tap_served_alike(const OrrNode *node, OrrSlotRange claimed)

@@ -11,6 +11,7 @@
 #include "mover.h"
 #include "warmer.h"
 
+#include "node/clients/tap.h"
 #include "node/cluster/role.h"
 
 #include <inttypes.h>
@@ -123,6 +124,18 @@ sim_check_lacks_server(SimWorld *world, uint32_t shard)
 }
 
 static bool
+serves_whole_shard(SimWorld *world, uint32_t shard, const Why *why)
+{
+    uint32_t server = server_of(world, shard);
+    const SimHost *host = server != SIM_ROSTER_NONE ? &world->hosts[server] : NULL;
+    uint32_t slot = host != NULL && host->node != NULL ? orr_tap_first_held_slot(host->node)
+                                                       : ORR_SLOT_COUNT;
+
+    return slot == ORR_SLOT_COUNT ||
+           no(why, "nobody serves slot %u, which %s holds back", slot, name_of(world, server));
+}
+
+static bool
 slots_served(SimWorld *world, const SimSentence *check, const Why *why)
 {
     uint32_t only = shard_of(world, check);
@@ -131,6 +144,9 @@ slots_served(SimWorld *world, const SimSentence *check, const Why *why)
         if ((only == SIM_NONE || only == i) && sim_check_lacks_server(world, i)) {
             return no(why, "nobody serves shard %s",
                       sim_roster_text(world->names, SIM_ROSTER_SHARD, i));
+        }
+        if ((only == SIM_NONE || only == i) && !serves_whole_shard(world, i, why)) {
+            return false;
         }
     }
     return true;

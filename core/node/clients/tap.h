@@ -48,6 +48,9 @@ bool orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp);
 /* `claimed` has one owner and version in the node's map. Returns a slot of it up to which
  * orr_node_serves_slot() answers as for the first. */
 uint16_t orr_tap_served_alike(const OrrNode *node, OrrSlotRange claimed);
+/* Returns the first added or inherited slot that the node does not serve yet, or
+ * ORR_SLOT_COUNT. */
+uint32_t orr_tap_first_held_slot(const OrrNode *node);
 
 /* For client_run.c and forward_run.c. `size` is that of the whole reply. */
 struct OrrCommandContext;
