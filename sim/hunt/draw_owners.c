@@ -303,14 +303,14 @@ draw_absence(Timeline *self, unsigned at_ms)
     if (sim_templates_chance(templates, 40)) { /* These nodes forget what they have heard. */
         draw_line(self, "disk {full {near}|slow {near} sync 30s}" FOR, "", begin_ms,
                   at_ms + 1 - begin_ms);
-        draw_line(self, "power off {near}" AGAIN, "", at_ms, draw->timeout_ms);
+        draw_line(self, "power off {near}" AGAIN, "", at_ms, sim_draw_between_ms(draw, 0, 100));
     }
-    for (unsigned i = 0; i < 2; i++) {
+    for (unsigned i = sim_templates_number(templates, "{0|2|2}"); i > 0; i--) {
         at_ms += sim_draw_between_ms(draw, 50, 200);
         draw_line(self, "{failover {member} force|admin {node} {set-slot} NODE {node}}",
                   "{anyone}", at_ms, 0);
     }
-    at_ms += sim_draw_between_ms(draw, 0, 300);
+    at_ms += sim_draw_span_ms(draw, 3 * draw->timeout_ms);
     draw_line(self, "isolate {node}" FOR, absent, begin_ms, at_ms - begin_ms);
     sim_draw_from(self, bad_links, absent, at_ms, 0);
     draw_commands(self, "{2|4|8}", at_ms, true);
