@@ -141,6 +141,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         node->coordinator->receive(node, peer, message, out);
     }
     orr_node_hear_of_data(node, pulse, out);
+    orr_node_save_for_peer(node, peer, pulse);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message,
                           pulse->reserves_epoch != 0
                               ? orr_node_after_epoch(node, pulse->current_epoch, out)

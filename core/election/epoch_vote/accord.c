@@ -22,7 +22,7 @@ is_off(const OrrLeases *leases)
 static bool
 knows_its_losses(const OrrLeases *leases, const OrrMember *member)
 {
-    return member->probe.had_same_slots &&
+    return (member->probe.had_same_slots || member->probe.had_unsaved_slots) &&
            orr_slotmap_count(leases->context->slotmap, &member->shard->id) >=
                member->shard->slot_count;
 }

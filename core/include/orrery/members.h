@@ -167,6 +167,7 @@ typedef struct OrrProbe {
         bool confirms_map; /* It has the same map, and does not doubt it. */
         bool trusts_data;  /* It does not doubt its own data. */
     } restore;
+    bool had_unsaved_slots; /* This is `had_same_slots` of a cache whose disk has failed. */
 } OrrProbe;
 
 typedef struct OrrMember {

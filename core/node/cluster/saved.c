@@ -51,7 +51,8 @@ set_unsaved(OrrNode *node, bool lacks_assignment)
 void
 orr_node_note_lost_slots(OrrNode *node)
 {
-    if (node->era.kind->merges || orr_replication_kind(&node->config.settings)->merges) {
+    if (node->era.kind->merges || orr_replication_kind(&node->config.settings)->merges ||
+        (orr_node_may_lose_data(node) && !node->context.members->voters_named)) {
         node->saved.needed.count++;
         set_unsaved(node, node->saved.lacks_assignment);
     }
@@ -119,15 +120,14 @@ orr_node_saved_refresh(OrrNode *node)
     }
 }
 
-/* A cache whose disk fails confirms the slots all the same, because their owner waits for it.
- * Any other node tries again with the housekeeping. */
+/* The housekeeping repeats a write that has failed. */
 static void
 on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
                 OrrEffects *out)
 {
     OrrNode *node = owner;
 
-    if (status != ORR_OK && !orr_node_may_lose_data(node)) {
+    if (status != ORR_OK) {
         return;
     }
     if (assignments == node->saved.assignments) {
@@ -258,6 +258,18 @@ orr_node_save_assignment(OrrNode *node, const OrrId *shard)
         node->saved.assigned_to = *shard;
         node->saved.members_at = node->now.mono_ns;
         set_unsaved(node, true);
+    }
+}
+
+/* A pulse has the complement of the digest while its sender has not stored its slots. */
+void
+orr_node_save_for_peer(OrrNode *node, OrrMember *peer, const OrrPulse *pulse)
+{
+    if ((pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0 && orr_node_may_lose_data(node) &&
+        !peer->probe.had_same_slots && !peer->probe.had_unsaved_slots &&
+        pulse->slots_digest == ~orr_slotmap_digest(node->context.slotmap)) {
+        peer->probe.had_unsaved_slots = true;
+        orr_node_save_assignment(node, &peer->shard->id);
     }
 }
 

@@ -50,8 +50,11 @@ OrrTime orr_node_saved_deadline(const OrrNode *node);
 void orr_node_save_assignment(OrrNode *node, const OrrId *shard);
 /* After a restart, a member of lww serves the slots that its disk names, without a lease. So it
  * confirms a map in which it has lost slots only when it has synced that, however long it
- * takes. */
+ * takes. So does a cache, which gives slots away before it has stored that. */
 void orr_node_note_lost_slots(OrrNode *node);
+/* A cache gives slots away from a failed disk, too. The other nodes then store that in its
+ * place. */
+void orr_node_save_for_peer(OrrNode *node, OrrMember *peer, const OrrPulse *pulse);
 void orr_node_save_own_slots(OrrNode *node, OrrEffects *out);
 /* Stores whether a member of another shard may run lww. Such a member begins lww when a
  * majority of the voters confirms its map, so the node confirms none until it has synced a

@@ -25,8 +25,6 @@
 #include "node/moves/ranges/range.h"
 #include "slotmap/runs.h"
 
-#define RIVAL_EPOCHS 16u /* A rival that is cut off may have used this many epochs. */
-
 static void
 restart_wait(OrrNode *node)
 {

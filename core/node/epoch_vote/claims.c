@@ -51,7 +51,9 @@ skip_to_own_version(OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    do { /* The first epoch is left to a last gift of the dead node. */
+    /* The last gifts of the dead node must lose, also if the voters have forgotten them. */
+    node->context.current_epoch += RIVAL_EPOCHS;
+    do {
         (void)orr_election_new_epoch(node->election);
     } while (members->list[(node->context.current_epoch + 1) % members->count] !=
              members->self);

@@ -24,6 +24,8 @@
 #include "node/epoch_vote/heirs.h"
 #include "node/epoch_vote/rounds.h"
 
+#define RIVAL_EPOCHS 16u /* A rival that is cut off may have used this many epochs. */
+
 extern const OrrCoordinator orr_epoch_vote_coordinator;
 
 /* The state of bonds.c. */
