@@ -284,7 +284,9 @@ settle_voters(OrrDetector *detector, OrrTime now_ns)
     if (detector->synced) {
         orr_members_watch_when_formed(members, detector->context->slotmap);
     }
-    orr_members_firm_up(members, now_ns, detector->context->lease_length.longest_ns);
+    if (!orr_members_has_unsaved_departures(members)) { /* The node would count itself. */
+        orr_members_firm_up(members, now_ns, detector->context->lease_length.longest_ns);
+    }
     if (!detector->knows_new_voters && orr_members_is_settled(members)) {
         detector->knows_new_voters =
             !was_settled || (members->seats_watched && has_heard_all_voters(members));

@@ -64,6 +64,12 @@ uint32_t orr_members_voters_digest(const OrrMembers *members);
 bool orr_members_shares_voters(const OrrMembers *members, const OrrMember *voter,
                                uint32_t digest);
 
+static inline bool
+orr_members_has_unsaved_departures(const OrrMembers *members)
+{
+    return members->departed_count > 0 && members->departures != members->departures_kept;
+}
+
 /* True if votes belong to members, and not to the seats of shards. */
 static inline bool
 orr_members_vote_in_person(const OrrMembers *members)

@@ -35,8 +35,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->offset = orr_offset_in_history(context);
     pulse->members_digest = orr_members_digest(context->members);
     if (context->members->has_unsaved_voters ||
-        (context->members->departed_count > 0 &&
-         context->members->departures != context->members->departures_kept)) {
+        orr_members_has_unsaved_departures(context->members)) {
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }
     pulse->slots_digest = orr_slotmap_digest(context->slotmap);

@@ -157,6 +157,22 @@ test_late_is_three(void)
     clear(&outcome);
 }
 
+/* The only other voter cannot store the inheritance, so the heir must hold the slots back. */
+static void
+test_held_slots_are_not_served(void)
+{
+    Outcome outcome = run("scenario: held\nversion: 1\nrun: 5s\n"
+                          "cluster:\n  nodes: n1..n3\n"
+                          "  settings: {node-timeout: 500ms, replication: cache}\n"
+                          "timeline:\n  - 0s: disk full n2\n  - 1s: kill n3\n"
+                          "eventually:\n  - at 5s: all slots served\n",
+                          1, SIM_OUTPUT_REPORT, 0);
+
+    T_EQ(outcome.result.exit_code, SIM_EXIT_LATE);
+    T_TRUE(says(&outcome, "which n1 holds back"));
+    clear(&outcome);
+}
+
 /* A safety check that fails is exit code 1, whatever else failed. */
 static void
 test_unsafe_is_one(void)
@@ -268,6 +284,7 @@ static const Test TESTS[] = {
     TEST(test_a_key_goes_to_another_cluster),
     TEST(test_for_ends_what_is_no_fault),
     TEST(test_late_is_three),
+    TEST(test_held_slots_are_not_served),
     TEST(test_unsafe_is_one),
     TEST(test_undecided_is_two),
     TEST(test_json_ends_with_the_verdict),
