@@ -275,6 +275,17 @@ has_heard_all_voters(const OrrMembers *members)
     return true;
 }
 
+/* Where all members vote, the others do not take a new voter's word. So it settles after them,
+ * or they might hear of its next FORGET first, and need the previous voters for that, too. */
+static OrrTime
+settling_ns(const OrrContext *context)
+{
+    bool is_last = orr_members_vote_in_person(context->members) &&
+                   orr_members_is_new_voter(context->members);
+
+    return context->lease_length.longest_ns + (is_last ? 2 * orr_heartbeat_ns(context) : 0);
+}
+
 static void
 settle_voters(OrrDetector *detector, OrrTime now_ns)
 {
@@ -284,10 +295,14 @@ settle_voters(OrrDetector *detector, OrrTime now_ns)
     if (detector->synced) {
         orr_members_watch_when_formed(members, detector->context->slotmap);
     }
+    members->self->probe.was_new_voter |= orr_members_is_new_voter(members);
     if (!orr_members_has_unsaved_departures(members)) { /* The node would count itself. */
-        orr_members_firm_up(members, now_ns, detector->context->lease_length.longest_ns);
+        orr_members_firm_up(members, now_ns, settling_ns(detector->context));
     }
-    if (!detector->knows_new_voters && orr_members_is_settled(members)) {
+    if (!orr_members_vote_in_person(members)) { /* An old voter has seen every change. */
+        detector->knows_new_voters |=
+            orr_members_is_voter(members, members->self) && !members->self->probe.was_new_voter;
+    } else if (!detector->knows_new_voters && orr_members_is_settled(members)) {
         detector->knows_new_voters =
             !was_settled || (members->seats_watched && has_heard_all_voters(members));
     }

@@ -34,6 +34,10 @@
 
 #include <glib.h>
 
+/* These are the low bits of a digest of voters. */
+#define DIGEST_PRESENT 1u
+#define DIGEST_DEPARTED 2u /* Former voters still count. */
+
 static bool
 all_vote(const OrrMembers *members)
 {
@@ -255,16 +259,22 @@ orr_members_hash_voter(OrrMembers *members, const OrrId *id, bool votes)
 uint32_t
 orr_members_voters_digest(const OrrMembers *members)
 {
-    return members->voters_named ? 0 : MAX((uint32_t)(members->voter_hashes >> 32), 1);
+    uint32_t hash = (uint32_t)(members->voter_hashes >> 32) << 2 | DIGEST_PRESENT;
+
+    return members->voters_named ? 0
+                                 : hash | (members->departed_count > 0 ? DIGEST_DEPARTED : 0);
 }
 
 /* Earlier releases send no digest. Nodes with other settings never have the same voters, and
- * node/cluster/other_settings.c guards them. */
+ * node/cluster/other_settings.c guards them. A node that has joined during a removal does not
+ * know who has left, so it waits until the voter has settled that. */
 bool
 orr_members_shares_voters(const OrrMembers *members, const OrrMember *voter, uint32_t digest)
 {
-    return digest == 0 || members->voters_named || voter->probe.has_other_voters ||
-           digest == orr_members_voters_digest(members);
+    uint32_t own = orr_members_voters_digest(members);
+
+    return digest == 0 || own == 0 || voter->probe.has_other_voters || digest == own ||
+           digest == (own & ~DIGEST_DEPARTED);
 }
 
 /* Settling */

@@ -13,15 +13,14 @@
 /* Under lww the offset does not grow, and is 1 also for a shard without data. */
 #define FILLED_BY_LWW 2u
 
-/* Only where all members vote does a peer take this as a word about new voters. */
+/* A node that has joined during a change does not know it, and must not call it settled. */
 static bool
 has_settled_voters(const OrrDetector *detector)
 {
     const OrrMembers *members = detector->context->members;
 
     return orr_members_is_settled(members) &&
-           (detector->knows_new_voters || members->voters_named ||
-            !orr_members_vote_in_person(members));
+           (detector->knows_new_voters || members->voters_named);
 }
 
 static void
@@ -34,17 +33,17 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->shard_epoch = self->shard->epoch;
     pulse->offset = orr_offset_in_history(context);
     pulse->members_digest = orr_members_digest(context->members);
-    if (context->members->has_unsaved_voters ||
-        orr_members_has_unsaved_departures(context->members)) {
+    if (orr_members_has_unsaved_departures(context->members)) {
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }
     pulse->slots_digest = orr_slotmap_digest(context->slotmap);
     if (context->has_unsaved_slots) {
         pulse->slots_digest = ~pulse->slots_digest;
     }
-    pulse->voters_state = context->has_new_voters        ? ORR_VOTERS_ON_TRIAL
-                          : has_settled_voters(detector) ? ORR_VOTERS_SETTLED
-                                                         : ORR_VOTERS_CHANGING;
+    pulse->voters_state = context->has_new_voters                ? ORR_VOTERS_ON_TRIAL
+                          : context->members->has_unsaved_voters ? ORR_VOTERS_UNSAVED
+                          : has_settled_voters(detector)         ? ORR_VOTERS_SETTLED
+                                                                 : ORR_VOTERS_CHANGING;
     if (!orr_members_vote_in_person(context->members) &&
         orr_members_max_seats(context->members) != ORR_SEATS_IMPLIED) {
         pulse->max_seats = (uint16_t)orr_members_max_seats(context->members);
@@ -370,13 +369,16 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     } else if (is_new || same_members) {
         orr_members_note_voter(members, peer, is_new);
     }
-    orr_members_note_knowing(members, peer, same_members, same_slots,
-                             pulse->voters_state == ORR_VOTERS_SETTLED);
+    orr_members_note_knowing(members, peer,
+                             same_members && pulse->voters_state != ORR_VOTERS_UNSAVED,
+                             same_slots, pulse->voters_state == ORR_VOTERS_SETTLED);
     if (pulse->voters_state == ORR_VOTERS_SETTLED && !members->voters_named) {
         detector->settled_at = now_ns;
-        detector->knows_new_voters |= same_members && members->seats_watched;
+        detector->knows_new_voters |= same_members && members->seats_watched &&
+                                      (same_slots || orr_members_vote_in_person(members));
     }
     peer->probe.same_map_at = same_members && same_slots ? now_ns : peer->probe.same_map_at;
+    peer->probe.slots_digest = pulse->slots_digest;
     peer->probe.had_same_slots |= same_slots;
     peer->probe.serves_same_slots |=
         same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&

@@ -95,7 +95,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_node_rebalance_restore(node);
     orr_node_restore_drained(node, saved->drained);
     orr_node_recount_slots(node);
-    /* Forgotten nodes that return do not say that their votes are new. */
+    /* A node that returns without having heard of its ban does not say that its vote is new. */
     if (!node->meets.lacks_config && !orr_node_is_alone(node)) {
         orr_members_watch_when_formed(context->members, context->slotmap);
     }

@@ -93,6 +93,36 @@ orr_accord_probe_losers(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
     leases->probes_losers = false;
 }
 
+/* True if every majority of the present voters, and of the previous ones, has another voter
+ * that has confirmed this node's slot map. */
+static bool
+do_others_remember(const OrrContext *context)
+{
+    const OrrMembers *members = context->members;
+    int lead_now = 0;
+    int lead_before = 0;
+
+    for (uint32_t i = 0; i < orr_members_electors(members); i++) {
+        OrrElector elector = orr_members_elector(members, i);
+        bool remembers =
+            elector.member != NULL && elector.member != members->self &&
+            elector.member->probe.slots_digest == orr_slotmap_digest(context->slotmap);
+
+        lead_now += elector.now ? (remembers ? 1 : -1) : 0;
+        lead_before += elector.before ? (remembers ? 1 : -1) : 0;
+    }
+    return lead_now >= 0 && lead_before >= 0;
+}
+
+/* A cache goes on beside a failed disk where that is safe. */
+static bool
+may_forget_slots(const OrrContext *context)
+{
+    return context->has_unsaved_slots &&
+           !(orr_replication_kind(context->settings)->may_lose_data &&
+             do_others_remember(context));
+}
+
 bool
 orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                   const OrrPulse *pulse)
@@ -107,7 +137,7 @@ orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
     if (orr_slotmap_shard_digest(context->slotmap, &owner->shard->id) != accord->slots) {
         return false; /* digests differ, so both will hear what they do not know */
     }
-    if (context->has_unsaved_slots || awaits_losers(leases, now_ns, owner)) {
+    if (may_forget_slots(context) || awaits_losers(leases, now_ns, owner)) {
         return false;
     }
     if (orr_id_is_none(&accord->giver)) {

@@ -320,6 +320,7 @@ typedef enum OrrVotersState {
     ORR_VOTERS_SETTLED,
     ORR_VOTERS_CHANGING,
     ORR_VOTERS_ON_TRIAL, /* The sender has a new `voters`, and may still go back to the old. */
+    ORR_VOTERS_UNSAVED,  /* The sender has yet to store a new voter. */
 } OrrVotersState;
 
 #define ORR_PULSE_LOG_ALONE 1u   /* the log has no other member */

@@ -265,8 +265,8 @@ orr_node_save_assignment(OrrNode *node, const OrrId *shard)
 void
 orr_node_save_for_peer(OrrNode *node, OrrMember *peer, const OrrPulse *pulse)
 {
-    if ((pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0 && orr_node_may_lose_data(node) &&
-        !peer->probe.had_same_slots && !peer->probe.had_unsaved_slots &&
+    if (orr_node_may_lose_data(node) && !peer->probe.had_same_slots &&
+        !peer->probe.had_unsaved_slots &&
         pulse->slots_digest == ~orr_slotmap_digest(node->context.slotmap)) {
         peer->probe.had_unsaved_slots = true;
         orr_node_save_assignment(node, &peer->shard->id);

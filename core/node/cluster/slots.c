@@ -453,11 +453,15 @@ static bool
 must_remember_move(const OrrNode *node, const OrrSlotsRecord *claim)
 {
     OrrMembers *members = node->context.members;
+    const OrrShard *target = orr_members_shard(members, &claim->shard);
+    const OrrMember *receiver = target != NULL ? orr_members_primary_of(members, target) : NULL;
+    uint32_t voting_ends = 1u + (receiver != NULL && orr_members_is_voter(members, receiver));
     uint32_t cursor = claim->range.first;
     OrrSlotsRecord part;
 
-    if (!orr_members_is_voter(members, members->self) ||
-        orr_members_electors(members) < orr_members_majority_now(members) + 2) {
+    if (!(orr_members_is_voter(members, members->self) || orr_members_has_departed(members)) ||
+        (orr_members_is_settled(members) &&
+         members->voters < orr_members_majority_now(members) + voting_ends)) {
         return false;
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==

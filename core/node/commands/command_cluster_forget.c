@@ -82,6 +82,12 @@ just_steps_aside(const OrrMembers *members, const OrrMember *member)
            !(orr_member_is_primary(member) && member->shard->slot_count > 0);
 }
 
+static bool
+answers_and_stays(const OrrMembers *members, const OrrMember *elector, const void *leaver)
+{
+    return elector != leaver && answers(members, elector, NULL);
+}
+
 static Leave
 judge_leave(const OrrNode *node, const OrrMember *member)
 {
@@ -94,9 +100,10 @@ judge_leave(const OrrNode *node, const OrrMember *member)
         return LEAVE_NOW;
     }
     if (others >= needed) {
-        return members->voters_named || orr_members_agree(members, answers, NULL)
-                   ? LEAVE_NOW
-                   : LEAVE_REPLACED;
+        if (members->voters_named || orr_members_agree(members, answers_and_stays, member)) {
+            return LEAVE_NOW;
+        }
+        return orr_members_agree(members, answers, NULL) ? LEAVE_LATER : LEAVE_REPLACED;
     }
     if (members->voters_named && members->voters_there == members->voters &&
         members->voters >= needed) {
@@ -227,20 +234,19 @@ typedef struct Unnamed {
     size_t count;
 } Unnamed;
 
-/* Returns true if the node neither answers nor is named. */
-static bool
+/* Lists the node if it neither answers nor is named. */
+static void
 note_unnamed(Unnamed *unnamed, const OrrMembers *members, const OrrId *id)
 {
     const OrrMember *member = orr_members_find(members, id);
 
     if ((member != NULL && answers(members, member, NULL)) ||
         is_named(unnamed->context, unnamed->end, id)) {
-        return false;
+        return;
     }
     if (unnamed->count++ < NAMED_MAX) {
         append_id(unnamed->ids, id);
     }
-    return true;
 }
 
 /* A voter that was forgotten behind a cut may have a majority there. */
@@ -248,16 +254,16 @@ static void
 find_silent_voters(Unnamed *unnamed, const OrrMembers *members)
 {
     for (size_t i = 0; i < members->voters; i++) {
-        (void)note_unnamed(unnamed, members, &members->grants[i].voter->id);
+        note_unnamed(unnamed, members, &members->grants[i].voter->id);
     }
     for (size_t i = 0; i < members->departed_count; i++) {
         const OrrId *id = &members->departed[i].id;
         const OrrShard *shard = orr_members_index_shard(members, id);
 
         if (orr_members_vote_in_person(members)) {
-            (void)note_unnamed(unnamed, members, id);
+            note_unnamed(unnamed, members, id);
         } else if (shard != NULL && shard->epoch > 0) {
-            (void)note_unnamed(unnamed, members, &shard->primary);
+            note_unnamed(unnamed, members, &shard->primary);
         }
     }
 }
@@ -266,7 +272,7 @@ static bool
 find_missing_members(Unnamed *unnamed, const OrrNode *node)
 {
     for (size_t i = 0; i < node->saved.missing.count; i++) {
-        (void)note_unnamed(unnamed, node->context.members, &node->saved.missing.ids[i]);
+        note_unnamed(unnamed, node->context.members, &node->saved.missing.ids[i]);
     }
     return unnamed->count > 0;
 }
@@ -288,7 +294,7 @@ find_silent_successors(Unnamed *unnamed, const OrrNode *node)
              mate != NULL && members->shards[i]->seated; mate = mate->next_mate) {
             if (orr_member_counts(mate) && mate->role != ORR_ROLE_WITNESS &&
                 !orr_detector_process_dead(node->detector, mate)) {
-                (void)note_unnamed(unnamed, members, &mate->id);
+                note_unnamed(unnamed, members, &mate->id);
             }
         }
         shards += unnamed->count > before;

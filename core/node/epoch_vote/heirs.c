@@ -248,6 +248,17 @@ share_out_dead(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* Heirs serve only when a majority has stored their claims. Without one the slots stay with
+ * their owner, which may return. */
+static bool
+can_store(const OrrMembers *members, const OrrMember *voter, const void *context)
+{
+    const OrrNode *node = context;
+
+    return voter == members->self ? !node->data.disk_failed
+                                  : orr_member_answers(voter) && !voter->probe.disk_failed;
+}
+
 void
 orr_node_heirs_time(OrrNode *node, OrrEffects *out)
 {
@@ -261,7 +272,8 @@ orr_node_heirs_time(OrrNode *node, OrrEffects *out)
         now_ns + orr_heartbeat_ns(&node->context); /* if it cannot be now */
     heirs_of(node)->may_speak = false;
     if (!orr_node_leads(node) || !orr_node_takes_slots(orr_node_self(node)) ||
-        orr_node_has_unlike_member(node)) {
+        orr_node_has_unlike_member(node) ||
+        !orr_members_agree(node->context.members, can_store, node)) {
         heirs_of(node)->speaks = false;
     } else if (may_speak) {
         share_out_dead(node, out);
