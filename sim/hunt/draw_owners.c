@@ -256,6 +256,7 @@ name_sides(SimDraw *draw, const char *absent)
     const SimScenario *cluster = draw->cluster;
     g_autoptr(GString) near = g_string_new(absent);
     g_autoptr(GString) far = g_string_new(NULL);
+    g_auto(GStrv) names = g_strsplit(absent, " ", -1);
 
     while (far->len == 0) {
         g_string_assign(near, absent);
@@ -266,13 +267,34 @@ name_sides(SimDraw *draw, const char *absent)
             bool is_far =
                 sim_templates_chance(&draw->templates, node->spare || is_mate ? 85 : 35);
 
-            if (strcmp(node->name, absent) != 0) {
+            if (!g_strv_contains((const char *const *)names, node->name)) {
                 g_string_append_printf(is_far ? far : near, " %s", node->name);
             }
         }
     }
     sim_templates_set(&draw->templates, "near", near->str);
     sim_templates_set(&draw->templates, "far", far->str + 1);
+}
+
+/* The result names a member of the home shard, and perhaps more, but less than half of the
+ * nodes. */
+static char *
+draw_absent_nodes(SimDraw *draw)
+{
+    const SimScenario *cluster = draw->cluster;
+    g_autofree char *first = sim_templates_expand(&draw->templates, "{{owner}|{member}}");
+    GString *names = g_string_new(first);
+    unsigned percent = sim_templates_number(&draw->templates, "{0|0|25}");
+
+    for (unsigned i = 0, count = 1;
+         i < cluster->node_count && 2 * (count + 1) < cluster->node_count; i++) {
+        if (!cluster->nodes[i].spare && strcmp(cluster->nodes[i].name, first) != 0 &&
+            sim_templates_chance(&draw->templates, percent)) {
+            g_string_append_printf(names, " %s", cluster->nodes[i].name);
+            count++;
+        }
+    }
+    return g_string_free(names, false);
 }
 
 /* A member misses changes of the voters, and returns to one side of a partition:
@@ -285,18 +307,21 @@ draw_absence(Timeline *self, unsigned at_ms)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
-    g_autofree char *absent = sim_templates_expand(templates, "{{owner}|{member}}");
+    g_autofree char *absent = draw_absent_nodes(draw);
+    bool joins_first = sim_templates_chance(templates, 65);
     unsigned begin_ms = at_ms;
 
     if (sim_templates_chance(templates, 50)) {
         draw_line(self, "admin shard {shard} CONFIG SET cluster-replica-no-failover yes", "", 0,
                   0);
     }
-    at_ms = draw_new_voters(self, at_ms + sim_draw_between_ms(draw, 0, 200));
+    at_ms += sim_draw_between_ms(draw, 0, 200);
+    at_ms = joins_first ? draw_new_voters(self, at_ms) : at_ms;
     for (unsigned i = sim_templates_number(templates, "{0|0|1|2|4}"); i > 0; i--) {
         at_ms += sim_draw_between_ms(draw, 0, 300);
         sim_draw_from(self, changes_of_voters, "{{rival}|{primary}}", at_ms, 0);
     }
+    at_ms = joins_first ? at_ms : draw_new_voters(self, at_ms + 3 * draw->timeout_ms);
     at_ms += sim_draw_between_ms(draw, 0, 400);
     name_sides(draw, absent);
     draw_line(self, "partition {near} | {far}", "", at_ms, 0);
