@@ -362,6 +362,11 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     bool same_members = pulse->members_digest == orr_members_digest(members);
     bool same_slots = pulse->slots_digest == orr_slotmap_digest(detector->context->slotmap);
     bool is_new = (pulse->flags & ORR_PULSE_NEW_VOTER) != 0;
+    /* A MEET and a probe to a silent node lack the optional fields, because their sender does
+     * not know what the receiver can read. */
+    bool is_complete =
+        pulse->voters_state != ORR_VOTERS_UNKNOWN || !orr_member_can(peer, ORR_CAN_QUIESCE);
+    bool has_saved_voters = is_complete && pulse->voters_state != ORR_VOTERS_UNSAVED;
 
     /* A voter that is no longer new may have learned of elections since its last grant. */
     if (is_new && pulse->is_forgotten != 0) {
@@ -369,9 +374,8 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     } else if (is_new || same_members) {
         orr_members_note_voter(members, peer, is_new);
     }
-    orr_members_note_knowing(members, peer,
-                             same_members && pulse->voters_state != ORR_VOTERS_UNSAVED,
-                             same_slots, pulse->voters_state == ORR_VOTERS_SETTLED);
+    orr_members_note_knowing(members, peer, same_members && has_saved_voters, same_slots,
+                             pulse->voters_state == ORR_VOTERS_SETTLED);
     if (pulse->voters_state == ORR_VOTERS_SETTLED && !members->voters_named) {
         detector->settled_at = now_ns;
         detector->knows_new_voters |= same_members && members->seats_watched &&
@@ -385,8 +389,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
         peer->shard == detector->context->members->self->shard && orr_member_is_primary(peer) &&
         (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
         pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
-    /* A MEET lacks these flags, because its sender does not know what the receiver can read. */
-    if (pulse->voters_state != ORR_VOTERS_UNKNOWN || !orr_member_can(peer, ORR_CAN_QUIESCE)) {
+    if (is_complete) {
         peer->probe.disk_failed = (pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0;
         peer->probe.merges = (pulse->more_flags & ORR_PULSE_MERGES) != 0;
     }
