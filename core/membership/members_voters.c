@@ -231,6 +231,7 @@ orr_members_agree(const OrrMembers *members, OrrElectorTest *test, const void *c
     uint32_t yes = 0;
     uint32_t yes_now = 0;
     uint32_t yes_before = 0;
+    uint32_t unaware = 0;
 
     for (uint32_t i = 0; i < count; i++) {
         OrrElector elector = orr_members_elector(members, i);
@@ -239,10 +240,13 @@ orr_members_agree(const OrrMembers *members, OrrElectorTest *test, const void *c
         yes += agrees;
         yes_now += agrees && elector.now;
         yes_before += agrees && elector.before;
+        unaware += !agrees && (elector.member == NULL ||
+                               !orr_members_knows_voters(members, elector.member, NULL));
     }
-    /* The voters that disagree may have settled their own admission, and know no other new
-     * voter. They must not be a majority then. A single node never serves a new cluster. */
-    if (all_vote(members) && !members->voters_named && count - yes > MAX(yes_before, 1)) {
+    /* Voters that neither agree nor know the change may have settled their own admission, and
+     * know no other new voter. They must not be a majority then. A single node never serves a
+     * new cluster. */
+    if (all_vote(members) && !members->voters_named && unaware > MAX(yes_before, 1)) {
         return false;
     }
     return yes > count / 2 && yes_now > now / 2 && (before == 0 || yes_before > before / 2);

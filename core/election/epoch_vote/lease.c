@@ -270,26 +270,55 @@ own_grant(const OrrLeases *leases, OrrTime now_ns)
                : now_ns;
 }
 
-/* While the set of voters changes: the same of those who voted before, and of all together. */
+typedef struct Since {
+    OrrTime own_grant;
+    OrrTime asked;
+} Since;
+
 static OrrTime
-electors_now_and_before(OrrLeases *leases, OrrTime now_ns, bool before)
+grant_of(const OrrMembers *members, const OrrMember *elector, const Since *since)
+{
+    return elector == members->self ? since->own_grant : elector->probe.leased;
+}
+
+static bool
+has_granted_since(const OrrMembers *members, const OrrMember *elector, const void *context)
+{
+    const Since *since = context;
+
+    return grant_of(members, elector, since) >= since->asked;
+}
+
+/* While the voters change, a lease needs the same majorities as an election. Returns the latest
+ * moment since which those have granted, or 0. */
+static OrrTime
+electors_agreed_at(OrrLeases *leases, OrrTime now_ns)
 {
     const OrrMembers *members = leases->context->members;
-    uint32_t electors = orr_members_electors(members);
+    Since since = {.own_grant = own_grant(leases, now_ns)};
+    OrrTime agreed = 0;
     size_t count = 0;
 
-    need_scratch(leases, electors);
-    for (uint32_t i = 0; i < electors; i++) {
-        OrrElector elector = orr_members_elector(members, i);
+    need_scratch(leases, orr_members_electors(members));
+    for (uint32_t i = 0; i < orr_members_electors(members); i++) {
+        const OrrMember *elector = orr_members_elector(members, i).member;
 
-        if (elector.before || !before) {
-            leases->scratch[count++] = elector.member == members->self
-                                           ? own_grant(leases, now_ns)
-                                       : elector.member == NULL ? 0
-                                                                : elector.member->probe.leased;
+        if (elector != NULL) {
+            leases->scratch[count++] = grant_of(members, elector, &since);
         }
     }
-    return count == 0 ? now_ns : asked_by(leases, count, count / 2 + 1);
+    for (size_t low = 0, high = count; low < high;) { /* This is a binary search by rank. */
+        size_t rank = (low + high) / 2;
+
+        since.asked = nth_latest(leases->scratch, count, rank);
+        if (orr_members_agree(members, has_granted_since, &since)) {
+            agreed = since.asked;
+            high = rank;
+        } else {
+            low = rank + 1;
+        }
+    }
+    return agreed;
 }
 
 /* During a lapse, voters that have just been removed may have elected a successor. */
@@ -318,8 +347,9 @@ majority_asked_at(OrrLeases *leases, OrrTime now_ns)
     }
     asked = asked_by(leases, members->voters, grants_needed(leases));
     if (!orr_members_is_settled(members)) {
-        asked = MIN(asked, electors_now_and_before(leases, now_ns, true));
-        asked = MIN(asked, electors_now_and_before(leases, now_ns, false));
+        OrrTime agreed = electors_agreed_at(leases, now_ns);
+
+        asked = MIN(asked, agreed);
     }
     return asked;
 }

@@ -5,7 +5,7 @@
 #include "node/epoch_vote/kind.h"
 
 #define VOTERS_FEW 64u
-#define VOTERS_TOLD 7u
+#define VOTERS_TOLD 16u
 #define NOT_SAVED UINT64_MAX /* the disk refused it */
 #define PROMISES_MAX 256u    /* on disk; of more at once a restart forgets the rest */
 
