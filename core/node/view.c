@@ -145,8 +145,11 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
 uint32_t
 orr_tap_first_held_slot(const OrrNode *node)
 {
-    bool holds = node->life == ORR_LIFE_UP &&
-                 (node->slots.added.count > 0 || node->slots.heritage_version != 0);
+    /* Every move in a cache waits a round trip for the accord. */
+    bool is_overdue =
+        node->slots.heritage_version != 0 &&
+        node->now.mono_ns - node->slots.heritage_since > node->config.settings.node_timeout_ns;
+    bool holds = node->life == ORR_LIFE_UP && (node->slots.added.count > 0 || is_overdue);
     OrrSlotsRecord run;
 
     for (uint32_t at = 0; holds && orr_slotmap_next(node->context.slotmap, &at,
@@ -156,7 +159,7 @@ orr_tap_first_held_slot(const OrrNode *node)
         if (!orr_node_owns(node, run.range.first)) {
             continue;
         }
-        if (orr_node_awaits_heritage(node, &view)) {
+        if (is_overdue && orr_node_awaits_heritage(node, &view)) {
             return run.range.first;
         }
         if (orr_slot_set_overlaps(&node->slots.added, run.range)) {

@@ -20,6 +20,7 @@ typedef struct OrrSlotsState {
     /* The kind of coordination sets it while a majority may not know of inherited slots. Slots
      * with this version or a later one are not served yet. 0: all are served. */
     uint64_t heritage_version;
+    OrrTime heritage_since; /* The node has waited for an accord since this time. */
     OrrSlotSet added; /* These slots are not served yet, because a rival may have added them. */
     OrrSlotSet contested; /* This primary has lately kept these slots against a rival claim. */
     uint32_t contest_round;

@@ -141,6 +141,17 @@ stop_asking(OrrNode *node, OrrTime again_at)
     }
 }
 
+static void
+hold_from(OrrNode *node, uint64_t version)
+{
+    if (node->slots.heritage_version == 0) {
+        node->slots.heritage_since = node->now.mono_ns;
+        node->slots.heritage_version = version;
+    }
+    node->slots.heritage_version = MIN(node->slots.heritage_version, version);
+    ask_voters(node);
+}
+
 void
 orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
 {
@@ -156,11 +167,7 @@ orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
            ORR_OK) {
         if (!orr_id_is_none(&part.shard) && !orr_id_equal(&part.shard, own) &&
             orr_claim_beats(claim, &part.shard, part.version)) {
-            node->slots.heritage_version =
-                node->slots.heritage_version == 0
-                    ? claim->version
-                    : MIN(node->slots.heritage_version, claim->version);
-            ask_voters(node);
+            hold_from(node, claim->version);
             return;
         }
     }
@@ -174,8 +181,7 @@ orr_node_resume_heritage(OrrNode *node)
     if (orr_node_has_heirs(node) && orr_node_is_primary(node) &&
         node->coordinator->decides_alone(node) &&
         orr_slotmap_version(node->context.slotmap) > 1) {
-        node->slots.heritage_version = 2; /* Slots that have never moved have version 1. */
-        ask_voters(node);
+        hold_from(node, 2); /* Slots that have never moved have version 1. */
     }
 }
 
