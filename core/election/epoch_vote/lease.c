@@ -476,8 +476,8 @@ orr_lease_drop(OrrLeases *leases, OrrTime asked_ns)
 
 /* In its first life and so soon, nobody has taken anything from it: that takes a timeout of
  * silence. But it learns of voters all the time. */
-static bool
-is_newborn(const OrrContext *context, OrrTime now_ns)
+bool
+orr_lease_is_newborn(const OrrContext *context, OrrTime now_ns)
 {
     return !context->rebooted && now_ns - context->boot_ns < context->settings->node_timeout_ns;
 }
@@ -505,7 +505,8 @@ note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
         leases->unknown = false;
         leases->cut_short_at = 0;
         leases->dropped_until = 0;
-    } else if (had_lease && !leases->unknown && !is_newborn(leases->context, now_ns)) {
+    } else if (had_lease && !leases->unknown &&
+               !orr_lease_is_newborn(leases->context, now_ns)) {
         orr_lease_renew(leases, now_ns);
         leases->unknown = true;
     }

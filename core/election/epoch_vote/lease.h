@@ -201,6 +201,7 @@ bool orr_lease_is_held_by(const OrrLeases *leases, OrrTime now_ns, const OrrMemb
 bool orr_lease_is_held_in(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
                           const OrrId *candidate, const OrrId *consenting, uint64_t epoch);
 bool orr_lease_may_ask(const OrrLeases *leases);
+bool orr_lease_is_newborn(const OrrContext *context, OrrTime now_ns);
 bool orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                          const OrrPulse *pulse);
 /* The epoch, not below the owner's, that another member has claimed or may have won with this

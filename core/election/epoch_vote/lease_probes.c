@@ -88,6 +88,13 @@ request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
     return leases->lease_until <= now_ns || peer->probe.sent == 0;
 }
 
+/* The nodes of a new cluster learn of voters all the time, and have yet to miss a change. */
+static bool
+is_forming(const OrrContext *context, OrrTime now_ns)
+{
+    return !context->members->seats_watched && orr_lease_is_newborn(context, now_ns);
+}
+
 static void
 grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPulse *answer)
 {
@@ -103,7 +110,9 @@ grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPu
         peer->probe.yielded = 0;
         answer->flags |= ORR_PULSE_LEASE;
         answer->rival_epoch = orr_lease_rival_epoch(peer);
-        answer->voters_digest = orr_members_voters_digest(leases->context->members);
+        answer->voters_digest = is_forming(leases->context, now_ns)
+                                    ? 0
+                                    : orr_members_voters_digest(leases->context->members);
     }
 }
 
@@ -134,7 +143,8 @@ on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
     bool is_granted =
         (answer->flags & ORR_PULSE_LEASE) != 0 && sent_ns > peer->probe.leased &&
         sent_ns > leases->renewed_at && orr_lease_length_waits(leases->context, answer) &&
-        orr_members_shares_voters(leases->context->members, peer, answer->voters_digest);
+        (is_forming(leases->context, sent_ns) ||
+         orr_members_shares_voters(leases->context->members, peer, answer->voters_digest));
 
     if (is_granted) {
         orr_members_set_leased(leases->context->members, peer, sent_ns);

@@ -167,8 +167,8 @@ typedef struct OrrProbe {
         bool confirms_map; /* It has the same map, and does not doubt it. */
         bool trusts_data;  /* It does not doubt its own data. */
     } restore;
-    bool
-        had_unsaved_slots; /* This is `had_same_slots` of a cache that has yet to store them. */
+    /* This is `had_same_slots` of a cache that has yet to store them. */
+    bool had_unsaved_slots;
     uint64_t slots_digest; /* Its latest probe or answer had this digest of the slot map. */
 } OrrProbe;
 

@@ -175,7 +175,6 @@ on_voters_stored(void *owner, OrrStatus status, uint64_t hashes, OrrNow now, Orr
     }
 }
 
-/* The housekeeping repeats a write that has failed. */
 static void
 hurry_voters(OrrNode *node)
 {

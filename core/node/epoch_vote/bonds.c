@@ -5,7 +5,8 @@
 #include "node/epoch_vote/kind.h"
 
 #define VOTERS_FEW 64u
-#define VOTERS_TOLD 16u
+#define VOTERS_TOLD 7u
+#define MEMBERS_TOLD 16u     /* Where all members vote, leases depend on a quick settlement. */
 #define NOT_SAVED UINT64_MAX /* the disk refused it */
 #define PROMISES_MAX 256u    /* on disk; of more at once a restart forgets the rest */
 
@@ -226,8 +227,9 @@ tell_voters(OrrNode *node, OrrTime now_ns, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
     uint32_t count = orr_members_electors(members);
+    uint32_t most = members->settings->voters == ORR_VOTERS_ALL ? MEMBERS_TOLD : VOTERS_TOLD;
 
-    for (uint32_t i = 0; i < count && count <= VOTERS_TOLD; i++) {
+    for (uint32_t i = 0; i < count && count <= most; i++) {
         OrrMember *voter = orr_members_elector(members, i).member;
 
         if (voter != NULL && voter != members->self && orr_member_answers(voter)) {
