@@ -143,9 +143,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     orr_node_hear_of_data(node, pulse, out);
     orr_node_save_for_peer(node, peer, pulse);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message,
-                          pulse->reserves_epoch != 0
-                              ? orr_node_after_epoch(node, pulse->current_epoch, out)
-                              : out);
+                          orr_node_after_epoch(node, message, out));
     orr_restored_on_pulse(node, peer, message);
     if (node->context.clocks_differ && node->context.clock_is_new &&
         message->type == ORR_MESSAGE_PONG) {

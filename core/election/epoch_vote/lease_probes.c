@@ -110,6 +110,7 @@ grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPu
         peer->probe.yielded = 0;
         answer->flags |= ORR_PULSE_LEASE;
         answer->rival_epoch = orr_lease_rival_epoch(peer);
+        answer->reserves_epoch = leases->context->has_unsaved_epoch;
         answer->voters_digest = is_forming(leases->context, now_ns)
                                     ? 0
                                     : orr_members_voters_digest(leases->context->members);
@@ -148,6 +149,7 @@ on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
 
     if (is_granted) {
         orr_members_set_leased(leases->context->members, peer, sent_ns);
+        peer->probe.had_unsaved_epoch = answer->reserves_epoch != 0;
         leases->lease_stale = true;
         orr_lease_note_rival(leases, answer->rival_epoch);
     }

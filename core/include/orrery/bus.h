@@ -379,7 +379,9 @@ typedef struct OrrPulse {
     /* optional fields: those of OrrContext */
     uint8_t clock_is_new;
     int64_t clock_stepped_ms;
-    /* Optional field of a PING: the receiver stores `current_epoch` before it answers. */
+    /* Optional field. The receiver of a PING stores `current_epoch` before it answers. In a
+     * PONG that grants a lease, the field says that the sender has not stored the PING's epoch.
+     */
     uint8_t reserves_epoch;
     uint16_t max_seats;    /* Optional field: at most so many shards vote; 0 stands for 64. */
     uint8_t restore_stage; /* Optional field: that of OrrContext. */

@@ -103,8 +103,9 @@ typedef struct OrrContext {
     /* The cluster's time at which the node last saw a member leave. It is 0 if none has left,
      * or if the node has lost its list of members. */
     int64_t shrunk_ms;
-    bool is_forgotten;     /* The node has heard that its cluster has forgotten it. */
-    bool has_mixed_voters; /* Some member may count other voters than this node. */
+    bool is_forgotten;      /* The node has heard that its cluster has forgotten it. */
+    bool has_mixed_voters;  /* Some member may count other voters than this node. */
+    bool has_unsaved_epoch; /* It answers a probe before its disk has that probe's epoch. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -320,13 +320,17 @@ store_epoch(OrrNode *node, OrrEffects *out)
 }
 
 /* A node that cannot store its epoch answers all the same, because primaries need its leases.
- */
+ * It also answers a repeated probe at once, which lacks the optional field that asks it to
+ * wait. */
 OrrEffects *
-orr_node_after_epoch(OrrNode *node, uint64_t epoch, OrrEffects *out)
+orr_node_after_epoch(OrrNode *node, const OrrMessage *probe, OrrEffects *out)
 {
-    return node->saved.epoch.saved >= epoch || node->saved.epoch.failed
-               ? out
-               : store_epoch(node, out);
+    bool is_saved = node->saved.epoch.saved >= probe->pulse.current_epoch;
+    bool waits = !is_saved && !node->saved.epoch.failed && probe->type == ORR_MESSAGE_PING &&
+                 probe->pulse.reserves_epoch != 0;
+
+    node->context.has_unsaved_epoch = !is_saved && !waits;
+    return waits ? store_epoch(node, out) : out;
 }
 
 /* Epochs never go down, over restarts neither: each new one that is heard goes to disk; while

@@ -67,9 +67,10 @@ void orr_node_note_new_voters(OrrNode *node, bool expects_seat);
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */
 void orr_node_save_epoch(OrrNode *node, OrrEffects *out);
-/* Returns the list for effects that must wait until this epoch, which the node knows, is
- * stored. */
-OrrEffects *orr_node_after_epoch(OrrNode *node, uint64_t epoch, OrrEffects *out);
+/* Returns the list for the answer to a probe. It waits until the node has stored an epoch that
+ * the probe reserves. Otherwise OrrContext.has_unsaved_epoch says whether the disk has that
+ * epoch. */
+OrrEffects *orr_node_after_epoch(OrrNode *node, const OrrMessage *probe, OrrEffects *out);
 OrrTime orr_node_epoch_deadline(const OrrNode *node);
 /* `in_time`: with the housekeeping, so a write that failed is tried again. */
 void orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out);

@@ -53,7 +53,8 @@ orr_bump_settle(OrrNode *node, OrrEffects *out)
 
         *bump = (OrrBump){0};
         orr_map_answer(node, &change, is_done ? NULL : ORR_ERROR_MAP_REFUSED);
-    } else if (orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns) {
+    } else if (orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns &&
+               orr_primary_is_epoch_stored(node)) {
         bump->is_claimed = true;
         orr_primary_on_won(node, node->now, bump->epoch, ORR_NEVER, out);
     }

@@ -106,6 +106,9 @@ void orr_primary_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessag
 void orr_primary_reset(OrrNode *node);
 /* Returns an epoch that this primary may claim once it has a lease again. */
 uint64_t orr_primary_reserve_epoch(OrrNode *node);
+/* Call it with that lease. False: the primary must wait, because too few disks have the epoch.
+ */
+bool orr_primary_is_epoch_stored(const OrrNode *node);
 
 /* bump.c */
 /* Returns false if the proposal needs no confirmation by the voters, and is left to the caller.

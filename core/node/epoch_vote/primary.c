@@ -104,6 +104,28 @@ orr_primary_reserve_epoch(OrrNode *node)
     return reserved;
 }
 
+static bool
+has_stored_epoch(const OrrMembers *members, const OrrMember *voter, const void *unused)
+{
+    (void)unused;
+    return voter == members->self ||
+           (voter->probe.leased != 0 && !voter->probe.had_unsaved_epoch);
+}
+
+/* A voter may grant the lease before its disk has the epoch, which a restart would lose. */
+bool
+orr_primary_is_epoch_stored(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->list[i]->probe.had_unsaved_epoch) {
+            return orr_members_agree(members, has_stored_epoch, NULL);
+        }
+    }
+    return true;
+}
+
 static void
 outbid(OrrNode *node, OrrEffects *out)
 {
@@ -111,7 +133,9 @@ outbid(OrrNode *node, OrrEffects *out)
     uint64_t *reserved = &orr_vote_state(node)->reserved_epoch;
 
     if (*reserved > MAX(shard->epoch, shard->rival_epoch)) {
-        orr_primary_on_won(node, node->now, *reserved, ORR_NEVER, out);
+        if (orr_primary_is_epoch_stored(node)) {
+            orr_primary_on_won(node, node->now, *reserved, ORR_NEVER, out);
+        }
         return;
     }
     *reserved = orr_primary_reserve_epoch(node);
