@@ -288,6 +288,36 @@ has_room(const OrrNode *node)
            ORR_PLANTED(&node->config.settings, ANSWERS_ANSWERED);
 }
 
+/* A forgotten member of lww accepts writes until it hears of its FORGET, also for slots that
+ * have moved since. So it is told first. Under raft it waits for the log. */
+static bool
+ignores_its_ban(const OrrPulse *pulse)
+{
+    return (pulse->more_flags & ORR_PULSE_MERGES) != 0 && pulse->is_forgotten == 0 &&
+           pulse->log.id == 0;
+}
+
+static OrrMember *
+find_forgotten_speaker(OrrNode *node, const OrrAddress *from, const OrrMember *member,
+                       const OrrMessage *message, OrrEffects *out)
+{
+    bool introduces = message->type == ORR_MESSAGE_MEET || message->type == ORR_MESSAGE_PONG;
+    OrrMeet *meet = introduces ? orr_node_find_meet(node, from) : NULL;
+    bool is_reset = message->incarnation >= member->incarnation + ORR_ADMIT_STEP;
+
+    if ((introduces && is_reset) || (meet != NULL && !ignores_its_ban(&message->pulse))) {
+        return admit(node, from, message, out);
+    }
+    refuse(node, from, message, ORR_REFUSAL_FORGOTTEN, "forgotten", out);
+    if (meet != NULL || deserves_refusal(node, message)) {
+        orr_stranded_answer(node, from, member, capabilities_in(message), out);
+    }
+    if (meet != NULL) {
+        meet->again_at = node->housekeeping_at = node->now.mono_ns;
+    }
+    return NULL;
+}
+
 /* The member that speaks, or NULL: it may not, or is not known yet. */
 static OrrMember *
 find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, OrrEffects *out)
@@ -296,16 +326,7 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
     bool introduces = message->type == ORR_MESSAGE_MEET || message->type == ORR_MESSAGE_PONG;
 
     if (member != NULL && member->state == ORR_MEMBER_FORGOTTEN) {
-        bool reset = message->incarnation >= member->incarnation + ORR_ADMIT_STEP;
-
-        if (introduces && (reset || orr_node_find_meet(node, from) != NULL)) {
-            return admit(node, from, message, out);
-        }
-        refuse(node, from, message, ORR_REFUSAL_FORGOTTEN, "forgotten", out);
-        if (deserves_refusal(node, message)) {
-            orr_stranded_answer(node, from, member, capabilities_in(message), out);
-        }
-        return NULL;
+        return find_forgotten_speaker(node, from, member, message, out);
     }
     if (member != NULL) {
         return member;
