@@ -321,22 +321,19 @@ electors_agreed_at(OrrLeases *leases, OrrTime now_ns)
     return agreed;
 }
 
-/* During a lapse, voters that have just been removed may have elected a successor. */
+/* So many voters share a member with each majority from before the recent removals. */
 static uint32_t
-grants_needed(const OrrLeases *leases)
+majority_with_removed(const OrrContext *context)
 {
-    const OrrMembers *members = leases->context->members;
-    uint32_t with_removed = MIN((leases->context->voters_peak + 1) / 2, members->voters);
-
-    return MAX(orr_members_majority_now(members), leases->unknown ? with_removed : 0);
+    return MAX(orr_members_majority_now(context->members),
+               MIN((context->voters_peak + 1) / 2, context->members->voters));
 }
 
-/* The moment by which a majority had been asked and has granted: its votes are the latest. */
+/* The latest moment since which `needed` voters have granted; or 0. */
 static OrrTime
-majority_asked_at(OrrLeases *leases, OrrTime now_ns)
+voters_asked_at(OrrLeases *leases, OrrTime now_ns, uint32_t needed)
 {
     const OrrMembers *members = leases->context->members;
-    OrrTime asked;
 
     need_scratch(leases, members->voters);
     for (size_t i = 0; i < members->voters; i++) {
@@ -345,7 +342,19 @@ majority_asked_at(OrrLeases *leases, OrrTime now_ns)
     if (members->self->place != ORR_NO_VOTE) {
         leases->scratch[members->self->place] = own_grant(leases, now_ns);
     }
-    asked = asked_by(leases, members->voters, grants_needed(leases));
+    return asked_by(leases, members->voters, needed);
+}
+
+/* The moment by which a majority had been asked and has granted: its votes are the latest.
+ * During a lapse, voters that have just been removed may have elected a successor. */
+static OrrTime
+majority_asked_at(OrrLeases *leases, OrrTime now_ns)
+{
+    const OrrMembers *members = leases->context->members;
+    OrrTime asked = voters_asked_at(leases, now_ns,
+                                    leases->unknown ? majority_with_removed(leases->context)
+                                                    : orr_members_majority_now(members));
+
     if (!orr_members_is_settled(members)) {
         OrrTime agreed = electors_agreed_at(leases, now_ns);
 
@@ -454,11 +463,14 @@ orr_lease_shorten(OrrLeases *leases, OrrTime now_ns, OrrTime length_ns)
     return true;
 }
 
+/* Voters that have just been removed may have granted a lease that stands. One of the others
+ * has granted it, too, and must be asked. */
 bool
 orr_lease_is_newer(OrrLeases *leases, OrrTime now_ns, OrrTime since_ns)
 {
     return !orr_member_is_primary(leases->context->members->self) ||
-           all_asked_at(leases, now_ns) > since_ns;
+           (all_asked_at(leases, now_ns) > since_ns &&
+            voters_asked_at(leases, now_ns, majority_with_removed(leases->context)) > since_ns);
 }
 
 void
