@@ -163,14 +163,17 @@ may_have_missed_release(const OrrNode *node)
     return !orr_node_is_primary(node) || (!orr_node_leads(node) && orr_added_meets_lww(node));
 }
 
-/* A deposed primary may add a slot behind a cut. Its successor hears that claim, and no move
- * explains it. */
+/* A deposed primary may add a slot behind a cut, and a primary may restart before its disk has
+ * the claim and the hold. The successor hears that claim from others, and no move explains it.
+ */
 static bool
 may_be_of_predecessor(const OrrNode *node, uint16_t slot, const OrrId *owner)
 {
     const OrrShard *own = orr_node_self(node)->shard;
+    bool has_predecessor =
+        own->since > 1 || node->context.rebooted || node->context.may_be_wiped;
 
-    return own->since > 1 && !orr_id_equal(owner, &own->id) && !orr_node_may_lose_data(node) &&
+    return has_predecessor && !orr_id_equal(owner, &own->id) && !orr_node_may_lose_data(node) &&
            node->coordinator->decides_alone(node) && !orr_imitates(&node->config.settings) &&
            orr_slotmap_get(node->context.slotmap, slot).state != ORR_SLOT_IMPORTING &&
            orr_ranges_of_slot(node, slot) == NULL;
