@@ -75,11 +75,22 @@ is_known_release(const OrrGossip *gossip, const OrrFact *fact)
                fact->slots.version;
 }
 
+static bool
+is_withheld(const OrrGossip *gossip, const OrrSlotsRecord *claim)
+{
+    const OrrSlotsRecord *unsaved = &gossip->context->unsaved_claims;
+
+    return unsaved->version != 0 && claim->version >= unsaved->version &&
+           claim->range.first <= unsaved->range.last &&
+           claim->range.last >= unsaved->range.first;
+}
+
 /* A rumour would arrive without the last owner, so anti-entropy spreads a release. */
 void
 orr_gossip_tell(OrrGossip *gossip, const OrrFact *fact)
 {
-    if (!is_known_release(gossip, fact)) {
+    if (!is_known_release(gossip, fact) &&
+        (fact->kind != ORR_FACT_SLOTS || !is_withheld(gossip, &fact->slots))) {
         orr_rumours_put(&gossip->rumours, fact, times_to_tell(gossip));
     }
 }
@@ -416,6 +427,9 @@ add_slots(Batch *batch, uint32_t first, uint32_t end_bucket)
 
     while (!is_full(batch) &&
            (count = orr_slotmap_next_history(map, &cursor, last, history)) > 0) {
+        if (is_withheld(batch->gossip, &history[count - 1])) {
+            continue;
+        }
         if (orr_id_is_none(&history[count - 1].shard)) {
             add_history(batch, history, count);
             continue;

@@ -106,6 +106,9 @@ typedef struct OrrContext {
     bool is_forgotten;      /* The node has heard that its cluster has forgotten it. */
     bool has_mixed_voters;  /* Some member may count other voters than this node. */
     bool has_unsaved_epoch; /* It answers a probe before its disk has that probe's epoch. */
+    /* Gossip tells no claim that overlaps this range and has at least this version, because the
+     * node has yet to store a change of its own there. Version 0: there is none. */
+    OrrSlotsRecord unsaved_claims;
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

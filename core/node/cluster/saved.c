@@ -86,6 +86,40 @@ orr_node_save_own_slots(OrrNode *node, OrrEffects *out)
 }
 
 void
+orr_node_withhold_claim(OrrNode *node, const OrrSlotsRecord *claim)
+{
+    OrrSlotsRecord *unsaved = &node->context.unsaved_claims;
+
+    if (unsaved->version == 0) {
+        *unsaved = *claim;
+    }
+    unsaved->version = MIN(unsaved->version, claim->version);
+    unsaved->range.first = MIN(unsaved->range.first, claim->range.first);
+    unsaved->range.last = MAX(unsaved->range.last, claim->range.last);
+}
+
+static void
+on_claims_stored(void *owner, OrrStatus status, uint64_t count, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    (void)out;
+    node->saved.claims.failed = status != ORR_OK;
+    if (status == ORR_OK && count == node->saved.claims.count) {
+        node->context.unsaved_claims.version = 0;
+    }
+}
+
+OrrEffects *
+orr_node_save_claims(OrrNode *node, OrrEffects *out)
+{
+    node->saved.claims.failed = false;
+    return orr_persist_commit(node->persist, node->now, on_claims_stored, node,
+                              ++node->saved.claims.count, out);
+}
+
+void
 orr_node_save_lww_member(OrrNode *node, bool has_one, OrrEffects *out)
 {
     if (has_one == node->saved.has_lww_member) {
@@ -108,6 +142,9 @@ orr_node_saved_refresh(OrrNode *node)
 {
     if (node->saved.needed.failed) {
         orr_node_save_own_slots(node, node->out);
+    }
+    if (node->saved.claims.failed) {
+        (void)orr_node_save_claims(node, node->out);
     }
     if (node->saved.epoch.failed) {
         node->saved.epoch.failed = false;

@@ -19,6 +19,10 @@ typedef struct OrrSaved {
         uint64_t saved; /* The disk has so many of these changes. */
         bool failed;
     } needed;
+    struct {
+        uint64_t count; /* This counts the calls of orr_node_save_claims(). */
+        bool failed;
+    } claims;
     bool has_lww_member; /* The state file has this value; see merging_members.c. */
     /* These are values of OrrMembers.voter_hashes. */
     struct {
@@ -56,6 +60,10 @@ void orr_node_note_lost_slots(OrrNode *node);
  * place. */
 void orr_node_save_for_peer(OrrNode *node, OrrMember *peer, const OrrPulse *pulse);
 void orr_node_save_own_slots(OrrNode *node, OrrEffects *out);
+/* Keeps gossip from telling a claim of this node until orr_node_save_claims() has succeeded. */
+void orr_node_withhold_claim(OrrNode *node, const OrrSlotsRecord *claim);
+/* Syncs the state file. Returns the list for effects that must wait for that. */
+OrrEffects *orr_node_save_claims(OrrNode *node, OrrEffects *out);
 /* Stores whether a member of another shard may run lww. Such a member begins lww when a
  * majority of the voters confirms its map, so the node confirms none until it has synced a
  * `true`. */

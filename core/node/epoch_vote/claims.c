@@ -16,7 +16,8 @@ apply(OrrNode *node, const OrrSlotsRecord *claim, OrrMapOrigin origin, OrrEffect
 }
 
 /* Other nodes hear of the claims when they are on disk. Otherwise this node could use their
- * versions for other claims after a restart.
+ * versions for other claims after a restart, or serve a slot that it has given away. A cache
+ * gives slots away from a failed disk, too, and its voters store that in its place.
  *
  * A change on which both shards have agreed is published as soon as it is as safe as an
  * acknowledged write, which may be before a sync. After a power cut neither shard claims
@@ -29,7 +30,14 @@ obey(OrrNode *node, const OrrSlotsRecord *claims, size_t count, unsigned flags, 
     OrrEffects *stored;
 
     for (size_t i = 0; i < count; i++) {
+        bool changes_owner =
+            !orr_slotmap_owns(node->context.slotmap, claims[i].range.first, &claims[i].shard);
+
         if (apply(node, &claims[i], ORR_MAP_PROPOSED, out)) {
+            if (changes_owner && (flags & ORR_MAP_AGREED) == 0 &&
+                !orr_node_may_lose_data(node)) {
+                orr_node_withhold_claim(node, &claims[i]);
+            }
             facts[changed++] = (OrrFact){.kind = ORR_FACT_SLOTS, .slots = claims[i]};
         }
     }
@@ -38,9 +46,8 @@ obey(OrrNode *node, const OrrSlotsRecord *claims, size_t count, unsigned flags, 
     }
     orr_persist_epoch(node->persist, node->context.current_epoch);
     orr_persist_slots(node->persist, node->context.slotmap, &orr_node_self(node)->shard->id);
-    stored = (flags & ORR_MAP_AGREED) != 0
-                 ? orr_open_written(node, out)
-                 : orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    stored = (flags & ORR_MAP_AGREED) != 0 ? orr_open_written(node, out)
+                                           : orr_node_save_claims(node, out);
     orr_gossip_shout(node->context.gossip, facts, changed, stored);
 }
 

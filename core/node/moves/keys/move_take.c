@@ -315,8 +315,8 @@ orr_move_has_keys(OrrNode *node, uint16_t slot)
 }
 
 /* A power cut may make this node forget that it gave the slot away. If the slot was MIGRATING,
- * the node then asks the target before it serves (move_check.c). Otherwise the answer waits for
- * the disk. */
+ * the node then asks the target before it serves (move_check.c). Otherwise the answer and the
+ * gossip wait for the disk. */
 static OrrEffects *
 after_gift(OrrNode *node, bool was_open, OrrEffects *out)
 {
@@ -332,10 +332,11 @@ give(OrrNode *node, const OrrMember *peer, OrrMove *answer, OrrEffects *out)
     OrrMapChange change = orr_open_change(node, ORR_MAP_MOVE_COMMIT, answer->slot,
                                           &peer->shard->id, false, &claim);
     const OrrOpenSlot *open = orr_open_find(node->moves, answer->slot);
-    bool was_open = open != NULL && orr_id_equal(&open->peer, &peer->shard->id);
+    bool was_open =
+        open != NULL && open->effective && orr_id_equal(&open->peer, &peer->shard->id);
 
     claim.version = answer->version;
-    change.flags = ORR_MAP_AGREED;
+    change.flags = was_open || orr_node_may_lose_data(node) ? ORR_MAP_AGREED : 0;
     if (orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         return; /* the target asks again, and is then answered from the map */
     }
