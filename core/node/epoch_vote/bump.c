@@ -37,22 +37,32 @@ orr_bump_begin(OrrNode *node, const OrrMapChange *change)
 }
 
 void
+orr_bump_end(OrrNode *node)
+{
+    OrrBump *bump = &orr_vote_state(node)->bump;
+    OrrMapChange change = {.type = ORR_MAP_PRIMARY, .ticket = bump->ticket};
+    bool is_done;
+
+    if (bump->epoch == 0) {
+        return;
+    }
+    is_done = orr_node_is_primary(node) && orr_node_self(node)->shard->epoch >= bump->epoch;
+    *bump = (OrrBump){0};
+    orr_map_answer(node, &change, is_done ? NULL : ORR_ERROR_MAP_REFUSED);
+}
+
+void
 orr_bump_settle(OrrNode *node, OrrEffects *out)
 {
     OrrBump *bump = &orr_vote_state(node)->bump;
     const OrrShard *shard = orr_node_self(node)->shard;
-    bool is_primary = orr_node_is_primary(node);
 
     if (bump->epoch == 0 || node->role.claim.pending) {
         return;
     }
-    if (!is_primary || node->role.behind || bump->is_claimed ||
+    if (!orr_node_is_primary(node) || node->role.behind || bump->is_claimed ||
         MAX(shard->epoch, shard->rival_epoch) >= bump->epoch) {
-        OrrMapChange change = {.type = ORR_MAP_PRIMARY, .ticket = bump->ticket};
-        bool is_done = is_primary && shard->epoch >= bump->epoch;
-
-        *bump = (OrrBump){0};
-        orr_map_answer(node, &change, is_done ? NULL : ORR_ERROR_MAP_REFUSED);
+        orr_bump_end(node);
     } else if (orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns &&
                orr_primary_is_epoch_stored(node)) {
         bump->is_claimed = true;

@@ -116,6 +116,9 @@ bool orr_primary_is_epoch_stored(const OrrNode *node);
 bool orr_bump_begin(OrrNode *node, const OrrMapChange *change);
 void orr_bump_settle(OrrNode *node, OrrEffects *out);
 
+/* This node stops waiting to claim the reserved epoch, and answers the operator. */
+void orr_bump_end(OrrNode *node);
+
 /* bonds.c */
 OrrEffects *orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch,
                                 const OrrId *candidate, OrrEffects *out);

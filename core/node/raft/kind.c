@@ -35,6 +35,9 @@ swap_elections(OrrNode *node)
     const OrrProbeHooks *hooks = node->detector->hooks;
     void *owner = node->detector->owner;
 
+    if (!node->role.claim.pending) {
+        orr_bump_end(node); /* The map of an agreed founding must not change. */
+    }
     node->election = self->other_election;
     node->election->vote_epoch = before->vote_epoch;
     node->election->vote_for = before->vote_for;
