@@ -451,7 +451,8 @@ orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text)
     if (orr_member_answers(member)) {
         g_snprintf(text, ORR_TRACE_TEXT_MAX + 1,
                    "a member cannot run lww and gets no data: upgrade or remove %s", id);
-        return member->pulse_at != 0 && !orr_member_can(member, ORR_CAN_LWW);
+        return member->pulse_at != 0 && member->capabilities_of >= member->incarnation &&
+               !orr_member_can(member, ORR_CAN_LWW);
     }
     replaced = orr_node_lww_is_replaced(node, &peer->id);
     g_snprintf(text, ORR_TRACE_TEXT_MAX + 1, "deletes are kept for a %s run CLUSTER FORGET %s",

@@ -585,8 +585,25 @@ test_advice_for_an_old_member(void)
     box_free(box);
 }
 
+/* Node 0 hears of the restart of node 2 from node 1, and so without its capabilities. */
+static void
+test_no_advice_for_a_restarted_member(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.node_timeout_ns = 60 * SECOND;
+    box = boot(1, settings);
+    box_cut(box, 0, 2, true);
+    restart(box, 2);
+    box_run(box, 20 * SECOND);
+    T_EQ(box_trace_count(box, "cannot run lww"), 0);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_advice_for_an_old_member),
+    TEST(test_no_advice_for_a_restarted_member),
 
     TEST(test_every_member_writes),
     TEST(test_both_sides_merge),
