@@ -239,6 +239,7 @@ answer(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to, OrrMember *p
     extras.is_to_stranger = false;
     orr_message_begin(&message, ORR_MESSAGE_PONG, sizeof message.pulse);
     message.pulse.probe = question->pulse.probe;
+    message.pulse.has_unsaved_offset = detector->context->has_unsaved_offset;
     tell_of_missing_data(peer, &message.pulse);
     if (detector->hooks != NULL) {
         detector->hooks->fill_answer(detector->owner, now_ns, peer, &question->pulse,

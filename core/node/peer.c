@@ -6,6 +6,7 @@
 #include "node/clients/quiesce.h"
 #include "node/cluster/new_disk.h"
 #include "node/cluster/other_settings.h"
+#include "node/cluster/stale_replica.h"
 #include "node/cluster/stranded.h"
 #include "node/data/copies.h"
 #include "node/lww/client_lww.h"
@@ -142,6 +143,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     }
     orr_node_hear_of_data(node, pulse, out);
     orr_node_save_for_peer(node, peer, pulse);
+    orr_stale_replica_on_pulse(node, peer, message);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message,
                           orr_node_after_epoch(node, message, out));
     orr_restored_on_pulse(node, peer, message);

@@ -2,6 +2,7 @@
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/clients/tap.h"
+#include "node/cluster/stale_replica.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 #include "node/moves/ranges/ranges.h"
@@ -72,6 +73,7 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
     view->merging = node->era.writes == ORR_WRITES_ALWAYS;
     view->handing_over = node->leaving.until != 0;
     view->disk_failed = orr_node_refuses_writes(node);
+    view->awaits_voter_disks = orr_stale_replica_blocks_writes(node);
     view->lost_data = orr_node_lost_data(node);
     view->cluster_ok = node->slots.cluster_ok;
     view->slots_uncovered = node->slots.uncovered;

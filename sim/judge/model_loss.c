@@ -610,7 +610,8 @@ sim_model_look(ModelHost *host)
     if (view.serving) {
         OrrTime passed_ns = host->model->world->now_ns - shard->async_ns;
 
-        shard->service_ns += passed_ns < LOOK_GAP_NS ? passed_ns : 0;
+        shard->service_ns +=
+            passed_ns < LOOK_GAP_NS && !view.awaits_voter_disks ? passed_ns : 0;
         shard->async_ns += passed_ns;
     }
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {

@@ -390,6 +390,9 @@ typedef struct OrrPulse {
     int64_t shrunk_ms;        /* Optional field: that of OrrContext. */
     /* Optional field of a PONG that grants a lease: a digest of the sender's set of voters. */
     uint32_t voters_digest;
+    /* Optional field of a voter's PONG to a primary: the voter cannot store that a silent
+     * replica of that primary is too old. */
+    uint8_t has_unsaved_offset;
 } OrrPulse;
 
 typedef enum OrrRefusal {

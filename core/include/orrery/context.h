@@ -109,6 +109,7 @@ typedef struct OrrContext {
     /* Gossip tells no claim that overlaps this range and has at least this version, because the
      * node has yet to store a change of its own there. Version 0: there is none. */
     OrrSlotsRecord unsaved_claims;
+    bool has_unsaved_offset; /* Its answer to a probe has OrrPulse.has_unsaved_offset. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -169,8 +169,9 @@ typedef struct OrrProbe {
     } restore;
     /* This is `had_same_slots` of a cache that has yet to store them. */
     bool had_unsaved_slots;
-    bool had_unsaved_epoch; /* It gave its latest grant without storing this node's epoch. */
-    uint64_t slots_digest;  /* Its latest probe or answer had this digest of the slot map. */
+    bool had_unsaved_epoch;  /* It gave its latest grant without storing this node's epoch. */
+    bool had_unsaved_offset; /* Its latest answer had OrrPulse.has_unsaved_offset. */
+    uint64_t slots_digest;   /* Its latest probe or answer had this digest of the slot map. */
 } OrrProbe;
 
 typedef struct OrrMember {

@@ -91,6 +91,8 @@ typedef struct OrrNodeView {
     bool merging; /* with lww: it acknowledges writes, whatever its role and lease */
     /* The disk fails, so the node refuses writes of clients, even while `serving` is true. */
     bool disk_failed;
+    /* The node also refuses them while the voters cannot store that a replica is too old. */
+    bool awaits_voter_disks;
     /* Above 0: this primary has none of its shard's data, which once reached this replication
      * offset. 0: it has the data, or an operator has accepted the loss. */
     uint64_t lost_data;

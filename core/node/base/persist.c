@@ -14,6 +14,8 @@ orr_persist_new(OrrGate *gate, const OrrSettings *settings)
     persist->state = orr_state_new(ORR_FILE_STATE);
     persist->config = orr_state_new(ORR_FILE_CONFIG);
     persist->scratch = g_byte_array_new();
+    persist->stored_offsets = g_byte_array_new();
+    persist->config_late_at = ORR_NEVER;
     return persist;
 }
 
@@ -24,6 +26,7 @@ orr_persist_free(OrrPersist *persist)
         orr_state_free(persist->state);
         orr_state_free(persist->config);
         g_byte_array_unref(persist->scratch);
+        g_byte_array_unref(persist->stored_offsets);
         g_free(persist);
     }
 }
@@ -542,6 +545,7 @@ config_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrE
     if (status == ORR_OK) {
         orr_state_release(persist->config, TAG_OTHERS);
         persist->owned = persist->owned_next;
+        orr_persist_note_stored_offsets(persist);
     }
 }
 
@@ -596,6 +600,8 @@ orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_n
     if (orr_state_pending(persist->config)) {
         uint64_t op = persist->config_op = orr_gate_next_op(persist->gate);
 
+        persist->config_late_at =
+            MIN(persist->config_late_at, now_ns + persist->settings->node_timeout_ns / 2);
         (void)orr_state_flush(persist->config, op, out);
         orr_gate_hold(persist->gate, op, config_stored, persist, op);
     }

@@ -186,8 +186,12 @@ uint64_t orr_persist_config_op(const OrrPersist *persist);
 bool orr_persist_config_has_failed(const OrrPersist *persist);
 /* True if CONFIG is out of date about the shards that have a stale replica. */
 bool orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members);
+/* True if the disk is full or slow, and after a restart this node would no longer know that a
+ * silent replica of the shard is stale. */
+bool orr_persist_lacks_offset(const OrrPersist *persist, const OrrMembers *members,
+                              const OrrShard *shard, OrrTime now_ns);
 /* Gives these shards their required offsets. Call it when the members are restored. */
-void orr_persist_restore_offsets(const OrrPersist *persist, OrrMembers *members);
+void orr_persist_restore_offsets(OrrPersist *persist, OrrMembers *members);
 /* Marks the members that may have missed their bans, at the same moment. */
 void orr_persist_restore_bans(const OrrPersist *persist, OrrMembers *members, OrrTime now_ns);
 

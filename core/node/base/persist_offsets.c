@@ -123,10 +123,61 @@ orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members)
 }
 
 void
-orr_persist_restore_offsets(const OrrPersist *persist, OrrMembers *members)
+orr_persist_note_stored_offsets(OrrPersist *persist)
+{
+    OrrBytes list = value_of(persist->config, TAG_OFFSETS).rest;
+
+    g_byte_array_set_size(persist->stored_offsets, 0);
+    g_byte_array_append(persist->stored_offsets, list.data, (guint)list.size);
+    persist->config_late_at = ORR_NEVER;
+}
+
+/* Returns the offset that this node would require of the shard's replicas after a restart. */
+static uint64_t
+stored_offset(const OrrPersist *persist, const OrrShard *shard)
+{
+    OrrReader list = {orr_bytes(persist->stored_offsets->data, persist->stored_offsets->len),
+                      false};
+
+    while (!list.failed && list.rest.size > 0) {
+        OrrId id = orr_take_id(&list);
+        OrrShard stored = *shard;
+
+        stored.required_since = orr_take_u64(&list);
+        stored.required_offset = orr_take_u64(&list);
+        if (!list.failed && orr_id_equal(&id, &shard->id)) {
+            return orr_required_offset(&stored);
+        }
+    }
+    return 0;
+}
+
+/* A replica that answers is told that it is stale. One whose process has died cannot say how
+ * old its data is. Neither starts an election. */
+bool
+orr_persist_lacks_offset(const OrrPersist *persist, const OrrMembers *members,
+                         const OrrShard *shard, OrrTime now_ns)
+{
+    if (now_ns < persist->config_late_at) {
+        return false;
+    }
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != members->self && !orr_member_is_primary(mate) && !mate->no_failover &&
+            orr_member_is_stale(mate) && !orr_member_answers(mate) &&
+            mate->probe.suspicion != ORR_SUSPICION_DEAD &&
+            mate->offset >= stored_offset(persist, shard)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+orr_persist_restore_offsets(OrrPersist *persist, OrrMembers *members)
 {
     OrrReader list = value_of(persist->config, TAG_OFFSETS);
 
+    orr_persist_note_stored_offsets(persist);
     while (!list.failed && list.rest.size > 0) {
         OrrId id = orr_take_id(&list);
         uint64_t since = orr_take_u64(&list);

@@ -62,6 +62,8 @@ struct OrrPersist {
     uint64_t writing_op;
     uint64_t data_op;   /* Any write after this op stores the new TAG_DATA; 0: it is stored. */
     uint64_t config_op; /* the write of CONFIG that is under way, or 0 */
+    OrrTime config_late_at; /* By then a write of CONFIG should have succeeded; or ORR_NEVER. */
+    GByteArray *stored_offsets; /* The disk has this value of TAG_OFFSETS. */
     /* The slots that the shard has owned since the stored CONFIG was made, and since the one
      * that is being written was made. STATE names their present owners. Otherwise, after a
      * power cut, the old claim that a peer remembers would bring a lost slot back. */
@@ -70,6 +72,7 @@ struct OrrPersist {
 };
 
 void orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members);
+void orr_persist_note_stored_offsets(OrrPersist *persist);
 
 static inline OrrReader
 value_of(const OrrStateLog *log, uint8_t tag)

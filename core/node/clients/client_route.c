@@ -4,6 +4,7 @@
 #include "node/base/proposals.h"
 #include "node/clients/command_util.h"
 #include "node/clients/transaction.h"
+#include "node/cluster/stale_replica.h"
 #include "node/data/copies.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
@@ -448,6 +449,12 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
     if (settings->min_replicas_to_write > 0 &&
         node->era.kind->good_copies(node) < settings->min_replicas_to_write) {
         orr_reply_error(node->reply, "NOREPLICAS Not enough good replicas to write.");
+        return false;
+    }
+    if (G_UNLIKELY(node->role.knows_unsaved_offset) && orr_stale_replica_blocks_writes(node)) {
+        orr_reply_error(node->reply,
+                        "NOREPLICAS A replica is silent, and too many voters cannot store that "
+                        "its data is too old. Bring it back, or repair their disks");
         return false;
     }
     if ((flags & ORR_COMMAND_DENYOOM) != 0 && !orr_node_make_room(node)) {

@@ -14,5 +14,6 @@ core_sources += files(
   'role.c',
   'saved.c',
   'slots.c',
+  'stale_replica.c',
   'stranded.c',
 )

@@ -54,10 +54,11 @@ typedef struct OrrRoleState {
     OrrTime recent_until;
     /* A replica that is in sync after this time knows of its primary's search. */
     OrrTime search_known_at;
-    bool promoted;          /* since its boot it has won an epoch */
-    OrrTime promoted_at;    /* when this process last went from replica to primary; or 0 */
-    bool has_led;           /* since its boot it has served, or has won an epoch */
-    bool has_changed_shard; /* This process has carried out a CLUSTER REPLICATE. */
+    bool promoted;             /* since its boot it has won an epoch */
+    OrrTime promoted_at;       /* when this process last went from replica to primary; or 0 */
+    bool has_led;              /* since its boot it has served, or has won an epoch */
+    bool knows_unsaved_offset; /* Some member may have `probe.had_unsaved_offset`. */
+    bool has_changed_shard;    /* This process has carried out a CLUSTER REPLICATE. */
     bool forgotten;
     bool was_excluded; /* It was forgotten for some time. lww clears this when it has acted. */
     OrrTime excluded_at; /* It last learnt that then. 0: its primary has answered since. */
