@@ -163,13 +163,17 @@ first_remaining_host(const SimWorld *world)
 
 /* A node with an empty disk may wait for a seed that has moved or left. Its log says so, and
  * the operator corrects its seeds. */
-static void
-correct_seeds(SimHost *host)
+void
+sim_chaos_correct_seeds(SimHost *host)
 {
     const SimWorld *world = host->world;
     OrrEvent event = {.type = ORR_EVENT_SEEDS, .seeds.addresses = host->seeds};
-    bool has_changed = false;
+    bool has_changed = host->has_other_seeds;
 
+    if (host->node == NULL || (world->formed && !world->scenario->names_seeds &&
+                               !orr_node_awaits_seeds(host->node))) {
+        return;
+    }
     for (size_t k = 0; k < host->config.seed_count; k++) {
         OrrAddress seed = host->seeds[k];
         bool has_left = false;
@@ -190,6 +194,7 @@ correct_seeds(SimHost *host)
         host->seeds[event.seeds.count++] = first_remaining_host(world)->address;
     }
     host->config.seed_count = event.seeds.count;
+    host->has_other_seeds = false;
     if (has_changed) {
         sim_host_deliver(host, &event);
     }
@@ -223,10 +228,7 @@ sim_chaos_settle(SimWorld *world)
             !settle->leave_down) {
             sim_fault_restart(world, host, host->boots);
         }
-        if (host->node != NULL && (!world->formed || world->scenario->names_seeds ||
-                                   orr_node_awaits_seeds(host->node))) {
-            correct_seeds(host);
-        }
+        sim_chaos_correct_seeds(host);
     }
     for (unsigned i = 0; i < settle->leave_count; i++) {
         sim_fault_strike(world, &settle->leave_broken[i], SIM_NONE, SIM_NONE, &self->chaos_rng);

@@ -27,6 +27,9 @@ stop_and_forget(SimWorld *world, SimHost *host)
         if (sim_host_runs(&world->hosts[i]) &&
             world->hosts[i].spec->cluster == host->spec->cluster) {
             sim_operator_send(world, &world->hosts[i], words, G_N_ELEMENTS(words));
+            if (world->faults->settled) {
+                sim_chaos_correct_seeds(&world->hosts[i]);
+            }
         }
     }
 }

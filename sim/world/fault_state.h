@@ -155,6 +155,7 @@ void sim_fault_mend(SimWorld *world, const SimStrike *strike);
 void sim_chaos_begin(SimWorld *world);
 void sim_chaos_next(SimWorld *world);
 void sim_chaos_settle(SimWorld *world);
+void sim_chaos_correct_seeds(SimHost *host);
 
 /* fault_trigger.c */
 void sim_triggers_begin(SimWorld *world);

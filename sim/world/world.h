@@ -91,6 +91,7 @@ typedef struct SimHost {
     OrrRng rng;
     uint32_t boots;
     bool left;              /* it was told to leave, and stays away */
+    bool has_other_seeds;   /* It has started without its seeds, because they had left. */
     bool starts_late;       /* A fault has come before its first start. */
     bool stops_unconfirmed; /* It has warned that a replica lacks its last writes. */
     uint32_t settings_due; /* So many changes of `config.settings` have not reached the node. */

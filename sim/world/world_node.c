@@ -294,6 +294,10 @@ sim_host_on_processor(SimHost *host)
     /* the bytes stay where they are: nothing is put in while the node is stepped */
     if (sim_inbox_take(&host->inbox[0], &event, &settings) ||
         sim_inbox_take(&host->inbox[1], &event, &settings)) {
+        if (event.type == ORR_EVENT_SEEDS) { /* An inbox does not keep the addresses. */
+            event.seeds.addresses = host->seeds;
+            event.seeds.count = host->config.seed_count;
+        }
         step(host, &event);
     }
     if (sim_host_runs(host)) {
@@ -386,6 +390,7 @@ sim_host_boot(SimHost *host)
     } else {
         OrrNodeConfig config = config_at_boot(host);
 
+        host->has_other_seeds = config.seeds != host->config.seeds;
         host->node = orr_node_new(&config);
         orr_node_set_codecs(host->node, &sim_codecs);
         /* No earlier cluster exists while the cluster forms before time 0. */
