@@ -265,9 +265,11 @@ orr_founding_wait_reason(const OrrNode *node)
                                "it, or correct `seeds`",
                                reason, name, seed->port);
     }
-    if (obstacle == ORR_FOUNDING_MEMBER_SILENT) {
+    if (obstacle == ORR_FOUNDING_MEMBER_SILENT || obstacle == ORR_FOUNDING_MEMBER_UNWILLING) {
         orr_id_format(&find_absent_member(node)->id, name);
-        return g_strdup_printf("%s (%s is silent)", reason, name);
+        return g_strdup_printf("%s (%s %s)", reason, name,
+                               obstacle == ORR_FOUNDING_MEMBER_SILENT ? "is silent"
+                                                                      : "does not");
     }
     return g_strdup(reason);
 }

@@ -53,6 +53,27 @@ log_wait_reason(const OrrNode *node)
                : NULL;
 }
 
+/* The caller frees the result. NULL: the node has a log and a leader. */
+static char *
+describe_wait(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+    const OrrMember *founder = orr_members_find(node->context.members, &self->saved.founder);
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    if (self->phase != ORR_PHASE_LOG) {
+        return orr_founding_wait_reason(node);
+    }
+    if (founder == NULL || orr_member_answers(founder) || !orr_consensus_awaits_founder(node)) {
+        return g_strdup(log_wait_reason(node));
+    }
+    orr_id_format(&founder->id, id);
+    return g_strdup_printf(
+        "the first entry from the founder %s, which is silent: bring it back, "
+        "or stop it and use FORGET-LOST",
+        id);
+}
+
 const char *
 orr_consensus_wait_reason(const OrrNode *node)
 {
@@ -130,8 +151,7 @@ orr_consensus_describe(const OrrNode *node, GString *text)
     const OrrConsensus *self = node->consensus;
     OrrRaftStatus status = orr_raft_status(self->log.raft);
     OrrId leader = leader_of(node);
-    g_autofree char *reason = self->phase == ORR_PHASE_LOG ? g_strdup(log_wait_reason(node))
-                                                           : orr_founding_wait_reason(node);
+    g_autofree char *reason = describe_wait(node);
     char id[ORR_ID_HEX_SIZE + 1] = "";
 
     if (!orr_id_is_none(&leader)) {

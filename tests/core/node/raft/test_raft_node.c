@@ -252,6 +252,30 @@ cut_at_start(Box *box, size_t from, size_t to, const OrrMessage *message)
     return !box->nodes[0].silent || (from != 0 && to != 0);
 }
 
+/* Cuts the founder off at its first message as the leader. */
+static bool
+cut_at_election(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    OrrRaftStatus status = orr_raft_status(box->nodes[0].node->consensus->log.raft);
+
+    (void)message;
+    box->nodes[0].silent |= !orr_id_is_none(&status.leader);
+    return !box->nodes[0].silent || (from != 0 && to != 0);
+}
+
+static void
+test_voters_name_a_founder_that_went_after_the_votes(void)
+{
+    Box *box = switching(3, 0);
+
+    box->on_frame = cut_at_election;
+    restart_with(box, 2, ORR_COORDINATION_RAFT);
+    run(box, 4 * N);
+    T_REQUIRE(box->nodes[0].silent);
+    T_TRUE(tells(box, 1, "cluster_raft_waits_for:the first entry from the founder"));
+    box_free(box);
+}
+
 /* The founder is the only voter of its log, and can replace any primary. So the leases of the
  * old voters, which have not heard of the start, keep no other primary serving. */
 static void
@@ -280,6 +304,7 @@ test_running_cluster_switches(void)
     run(box, 2 * N);
     T_STR_EQ(ask(box, 2, "SET x before"), "+OK\r\n");
     T_TRUE(tells(box, 0, "cluster_raft_waits_for:every member to run with"));
+    T_TRUE(tells(box, 0, " does not)"));
 
     restart_with(box, 5, ORR_COORDINATION_RAFT);
     for (int i = 0; i < 300; i++) {
@@ -652,6 +677,7 @@ static const Test tests[] = {
     TEST(test_a_silent_seed_is_named),
     TEST(test_founding_survives_a_fault_at_each_message),
     TEST(test_dead_founder_is_forgotten),
+    TEST(test_voters_name_a_founder_that_went_after_the_votes),
     TEST(test_founder_without_its_files_begins_again),
     TEST(test_old_voters_alone_renew_no_lease),
     TEST(test_running_cluster_switches),
