@@ -465,7 +465,10 @@ wait_for(OrrNode *node, OrrRangeMove *move, const OrrId *awaited)
     }
     if (!move->view.imports && waited_ns >= SLOW_NS) {
         tell_wait(node, move, awaited);
-    } else if (move->view.imports && member != NULL && member->state != ORR_MEMBER_ALIVE) {
+    } else if (move->view.imports && member != NULL &&
+               (member->state != ORR_MEMBER_ALIVE ||
+                (waited_ns >= node->config.settings.node_timeout_ns &&
+                 !orr_member_answers(member)))) {
         orr_id_format(awaited, id);
         g_snprintf(
             text, sizeof text,

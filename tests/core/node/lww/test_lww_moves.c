@@ -289,6 +289,20 @@ test_the_target_needs_all_members(void)
     box_free(box);
 }
 
+/* The member does not count as failed, because only its primary cannot reach it. */
+static void
+test_the_target_names_a_member_behind_a_cut(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    box_cut(box, 1, 5, true);
+    (void)order(box, 0, 1);
+    run(box, 15 * SECOND);
+    T_TRUE(last_move(box, 0)->state == ORR_RANGE_FAILED);
+    T_HAS(last_move(box, 0)->message, id_of(box, 5));
+    box_free(box);
+}
+
 static bool
 withhold_chunks(Box *box, size_t from, size_t to, const OrrMessage *message)
 {
@@ -619,6 +633,7 @@ static const Test TESTS[] = {
     TEST(test_a_restart_voids_the_stop),
     TEST(test_the_target_has_synced_everywhere),
     TEST(test_the_target_needs_all_members),
+    TEST(test_the_target_names_a_member_behind_a_cut),
     TEST(test_a_late_renewal_keeps_the_hash),
     TEST(test_renewals_do_not_repeat_large_keys),
     TEST(test_evicted_keys_do_not_stay_behind),
