@@ -218,9 +218,10 @@ wait_reason(const OrrNode *node, OrrFoundingObstacle obstacle)
         [ORR_FOUNDING_READY] = "the founder of the log, which is the first primary by id",
         [ORR_FOUNDING_FREE_SLOTS] = "an owner for every slot",
         [ORR_FOUNDING_SEED_SILENT] = "an answer from every seed",
-        [ORR_FOUNDING_MEMBER_SILENT] = "an answer from every member; forget the dead ones",
+        [ORR_FOUNDING_MEMBER_SILENT] =
+            "an answer from every member; repair the links, or forget the dead ones",
         [ORR_FOUNDING_MEMBER_UNWILLING] = "every member to run with `coordination: raft`",
-        [ORR_FOUNDING_BUSY] = "the end of elections, moves and plans",
+        [ORR_FOUNDING_BUSY] = "the end of elections, moves and plans; a plan can be paused",
         [ORR_FOUNDING_OTHER_MAP] = "all members to know the same members and slots",
         [ORR_FOUNDING_DISK] = "a write to the disk",
         [ORR_FOUNDING_LOG_EXISTS] = "the log that other members have",
@@ -234,6 +235,9 @@ wait_reason(const OrrNode *node, OrrFoundingObstacle obstacle)
             "a member that has the log, or CLUSTER BOOTSTRAP if no node has one",
     };
 
+    if (node->role.forgotten) {
+        return "CLUSTER MEET at a member, because this node is forgotten";
+    }
     if (node->consensus->phase == ORR_PHASE_AGREED) {
         return "the founder to start the log or to abort";
     }
