@@ -177,6 +177,38 @@ tell_of_missing_data(const OrrMember *peer, OrrPulse *pulse)
     }
 }
 
+/* Returns true if `offset_then` is new. It was the member's offset up to a validity ago. */
+static bool
+sample_offset(const OrrSettings *settings, OrrTime now_ns, OrrMember *member, uint64_t offset)
+{
+    if (now_ns - member->mid_at < orr_replica_validity_ns(settings) / 2) {
+        return false;
+    }
+    member->offset_then = member->offset_mid;
+    member->offset_mid = offset;
+    member->mid_at = now_ns;
+    return true;
+}
+
+/* A voter that restarts often never watches its primary for long enough to know this. */
+static void
+tell_of_stale_replica(const OrrContext *context, OrrTime now_ns, OrrPulse *pulse)
+{
+    OrrMember *self = context->members->self;
+
+    if (!orr_member_is_primary(self) || context->merges || context->offset < self->offset_mid) {
+        self->offset_then = self->offset_mid = 0;
+        return;
+    }
+    (void)sample_offset(context->settings, now_ns, self, context->offset);
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
+            !orr_member_answers(mate) && mate->offset < self->offset_then) {
+            pulse->required_offset = self->offset_then;
+        }
+    }
+}
+
 void
 orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffects *out)
 {
@@ -187,6 +219,7 @@ orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEf
     orr_message_begin(&message, ORR_MESSAGE_PING, sizeof message.pulse);
     message.pulse.probe = (uint64_t)now_ns;
     tell_of_missing_data(peer, &message.pulse);
+    tell_of_stale_replica(detector->context, now_ns, &message.pulse);
     if (detector->hooks != NULL) {
         with_shard = detector->hooks->fill_probe(detector->owner, now_ns, peer, &message.pulse);
     }
@@ -305,20 +338,15 @@ begins_anew(const OrrMember *peer, const OrrPulse *pulse)
 static void
 note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrPulse *pulse)
 {
-    OrrTime validity = orr_replica_validity_ns(detector->context->settings);
     bool leads = orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->since;
 
     if (begins_anew(peer, pulse)) {
         peer->offset_then = 0;
         peer->offset_mid = pulse->offset;
         peer->mid_at = now_ns;
-    } else if (now_ns - peer->mid_at >= validity / 2) {
-        peer->offset_then = peer->offset_mid;
-        if (leads) {
-            orr_require_offset(peer->shard, peer->offset_then);
-        }
-        peer->offset_mid = pulse->offset;
-        peer->mid_at = now_ns;
+    } else if (sample_offset(detector->context->settings, now_ns, peer, pulse->offset) &&
+               leads) {
+        orr_require_offset(peer->shard, peer->offset_then);
     }
     peer->offset = pulse->offset;
     peer->shard->primary_lacks_required |=

@@ -371,9 +371,12 @@ typedef struct OrrPulse {
     OrrBytes facts;
     uint8_t voters_state; /* OrrVotersState; optional field */
     uint64_t plan_stamp;  /* OrrContext.plan_stamp; optional field */
-    /* In a PONG that grants a lease: OrrShard.rival_epoch of the receiver's shard. Optional
-     * field. */
-    uint64_t rival_epoch;
+    union {               /* These are one optional field. */
+        /* In a PONG that grants a lease: OrrShard.rival_epoch of the receiver's shard. */
+        uint64_t rival_epoch;
+        /* In a PING of a primary: its shard's required offset, if a silent replica lacks it. */
+        uint64_t required_offset;
+    };
     OrrPulseLog log;
     uint8_t more_flags; /* optional field */
     /* optional fields: those of OrrContext */

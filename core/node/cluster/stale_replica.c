@@ -1,6 +1,7 @@
 #include "node/cluster/stale_replica.h"
 
 #include "base/like.h"
+#include "membership/staleness.h"
 
 static bool
 has_stored_offset(const OrrMembers *members, const OrrMember *voter, const void *unused)
@@ -21,12 +22,30 @@ has_any_unsaved_offset(const OrrMembers *members)
     return false;
 }
 
+/* A voter that has just started may be in a crash loop, so it stores the offset at once. */
+static void
+take_required_offset(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse)
+{
+    const OrrMembers *members = node->context.members;
+    OrrTime uptime_ns = node->now.mono_ns - node->context.boot_ns;
+
+    if (pulse->required_offset > orr_required_offset(peer->shard) &&
+        uptime_ns < orr_replica_validity_ns(&node->config.settings) &&
+        orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->since &&
+        orr_members_is_voter(members, members->self) && !orr_imitates(&node->config.settings)) {
+        orr_require_offset(peer->shard, pulse->required_offset);
+        node->saved.members_at = node->now.mono_ns;
+        node->rest_deadline = node->now.mono_ns;
+    }
+}
+
 void
 orr_stale_replica_on_pulse(OrrNode *node, OrrMember *peer, const OrrMessage *message)
 {
     const OrrMembers *members = node->context.members;
 
     if (message->type != ORR_MESSAGE_PONG) {
+        take_required_offset(node, peer, &message->pulse);
         node->context.has_unsaved_offset =
             orr_member_is_primary(peer) && orr_members_is_voter(members, members->self) &&
             !orr_imitates(&node->config.settings) &&
