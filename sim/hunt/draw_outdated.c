@@ -10,8 +10,8 @@
  *                    |------ it restarts behind a cut ------|
  *                              ^ ^ operators build on the change
  */
-void
-sim_draw_stale_disk(Timeline *self)
+static void
+draw_forgotten_change(Timeline *self)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
@@ -47,6 +47,38 @@ sim_draw_stale_disk(Timeline *self)
                          restart_ms + cut_ms - sim_draw_span_ms(draw, cut_ms), cut_ms, NULL);
     }
     draw->settle_ms = MAX(self->last_ms, restart_ms + cut_ms) + 2 * draw->timeout_ms;
+}
+
+static void
+draw_change(Timeline *self, unsigned at_ms)
+{
+    SimDraw *draw = self->draw;
+    unsigned kind = sim_templates_below(&draw->templates, 10);
+
+    sim_draw_aim_at(draw, sim_templates_chance(&draw->templates, 50) ? draw->home : draw->away);
+    if (kind < 7) {
+        sim_draw_operations(self, "1", at_ms, draw->timeout_ms);
+    } else {
+        sim_draw_from(self, kind < 9 ? sim_hunt_proposals : sim_hunt_later_changes, "{primary}",
+                      at_ms, 0);
+    }
+}
+
+/* The choice has a stream of its own, so that it shifts no draw of the other runs. */
+void
+sim_draw_stale_disk(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    OrrRng rng = orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("shifting"));
+    unsigned end_ms;
+
+    if (orr_rng_below(&rng, 3) != 0) {
+        draw_forgotten_change(self);
+        return;
+    }
+    sim_draw_narrow_operations(self);
+    end_ms = sim_draw_shifting_sides(self, 3 * FIRST_MS, draw_change);
+    draw->settle_ms = MAX(self->last_ms, end_ms) + 2 * draw->timeout_ms;
 }
 
 static void

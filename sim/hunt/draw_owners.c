@@ -127,6 +127,32 @@ static const SimHuntRow changes_of_voters[] = {
     {0},
 };
 
+/* Each of these commands makes voters promise or confirm something. */
+static const SimHuntRow promises[] = {
+    {3, "admin {primaries|{owner}} CLUSTER BUMPEPOCH", 0, 0, 0, NULL},
+    {3, "failover {{replica}|{anyone}}{| force}", 0, 0, 0, NULL},
+    {3, "admin {node} CLUSTER MIGRATESLOTS SLOTSRANGE {busy-range} NODE {anyone}", 0, 0, 0,
+     NULL},
+    {2, "admin {node} {set-slot} NODE {node}", 0, 0, 0, NULL},
+    {2, "admin {{node}|primaries} {set-slot} NODE {anyone}", 0, 0, 0, NULL},
+    {1, "admin {node} CLUSTER {DELSLOTS|ADDSLOTS} {one-slot}", 0, 0, 0, NULL},
+    {2, "migrate slots {one-slot} from {source} to {target}", HUNT_SHARDS, 0, 0, NULL},
+    {1, "restart any with coordination=raft", HUNT_TUNABLE, UNSWITCHABLE, 0, NULL},
+    {1, RESTART "{voters={other-voters}|max-voters={2|3|64}}", HUNT_TUNABLE, HUNT_OLD_NODES, 0,
+     NULL},
+    {2, "admin {node} CLUSTER DELSLOTS {one-slot}; admin {node} CLUSTER ADDSLOTS {one-slot}", 0,
+     0, 0, NULL},
+    {2, "forget {anyone} on {node}", 0, HUNT_LWW, 0, NULL},
+    {2, "join {spare}", HUNT_SPARES, 0, 0, NULL},
+    {1, "meet {anyone} via {node}", 0, 0, 0, NULL},
+    {1, "drain {node} strategy immediate", HUNT_SHARDS, 0, 0, NULL},
+    {1, "admin {anyone} CLUSTER REPLICATE {node}", 0, 0, 0, NULL},
+    {1, "admin any CONFIG SET cluster-node-timeout {{shorter-timeout}|{longer-timeout}}",
+     HUNT_TUNABLE, 0, 0, NULL},
+    {1, "{kill|stop} {node}" AGAIN, 0, 0, 0, NULL},
+    {0},
+};
+
 /* A node that returns gets the answers to its probes before it gets the news. */
 static const SimHuntRow bad_links[] = {
     {4, "drop any -> {node} {all|control} {30|50|70}%", 0, 0, 0, NULL},
@@ -342,6 +368,12 @@ draw_absence(Timeline *self, unsigned at_ms)
 }
 
 static void
+draw_promise(Timeline *self, unsigned at_ms)
+{
+    sim_draw_from(self, promises, "{{owner}|{rival}|{anyone}}", at_ms, 0);
+}
+
+static void
 draw_cuts_and_commands(Timeline *self, unsigned begin_ms)
 {
     SimDraw *draw = self->draw;
@@ -385,6 +417,10 @@ sim_draw_owners(Timeline *self)
     if (draw->cluster->node_count > 1 &&
         sim_templates_chance(templates, (draw->traits & HUNT_SPARES) != 0 ? 40 : 10)) {
         draw_absence(self, begin_ms);
+    } else if (sim_templates_chance(templates, 25)) {
+        unsigned end_ms = sim_draw_shifting_sides(self, begin_ms, draw_promise);
+
+        self->last_ms = MAX(self->last_ms, end_ms);
     } else {
         draw_cuts_and_commands(self, begin_ms);
     }

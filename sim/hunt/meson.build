@@ -8,6 +8,7 @@ sim_sources += files(
   'draw_closing.c',
   'draw_owners.c',
   'draw_setup.c',
+  'draw_shifting.c',
   'draw_founding.c',
   'draw_long_absence.c',
   'draw_mutation.c',
