@@ -299,6 +299,24 @@ close_ledger(const Listing *listing, bool cut_short)
     }
 }
 
+/* The new primary has missed an era of lww, whose writes no backlog has. So the caller lists
+ * all keys, and the deletes are found as those of a lost flush are: among the keys that the new
+ * primary had before it took over. */
+static void
+note_lost_era(OrrReplication *self, const OrrLineage *theirs)
+{
+    uint64_t epoch = orr_lineage_newest(&self->lineage)->epoch;
+
+    for (size_t i = 0; i < theirs->count; i++) {
+        if (theirs->histories[i].epoch > epoch) {
+            self->settled_version = theirs->histories[i].start_version;
+            self->flushed = (OrrSlotRange){0, ORR_SLOT_COUNT - 1};
+            self->has_lost_flush = true;
+            return;
+        }
+    }
+}
+
 void
 orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *out)
 {
@@ -327,6 +345,11 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     self->settled_version = branch.version;
     if (ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
         return;
+    }
+    if (began_with_data && !beyond_memory) {
+        note_lost_era(self, theirs);
+        listing.after = 0;
+        cut_short = true;
     }
     if (cut_short) {
         list_beyond_backlog(&listing);

@@ -133,7 +133,7 @@ struct OrrReplication {
     uint64_t settled_offset;
     uint64_t settled_branch;
     OrrVersion settled_version; /* Both sides have the writes up to this one. */
-    bool has_lost_flush;        /* The listed writes include a FLUSH. */
+    bool has_lost_flush;        /* The lost writes include a FLUSH, or an era of lww. */
     OrrSlotRange flushed;       /* This range covers the slots of all such records. */
 };
 
