@@ -163,6 +163,8 @@ spawn(SimHost *host)
     }
     g_ptr_array_add(words, NULL);
     export_plants(&host->config.settings); /* the daemon inherits it */
+    /* A cut may come before orreryd has its handler. It reads the filter after that anyway. */
+    (void)signal(SIGUSR2, SIG_IGN);
     process->pid = fork();
     if (process->pid == 0) {
         become((char **)words->pdata, ends[1], parent, sim_keeper_group(live->keeper));
