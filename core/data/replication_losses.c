@@ -317,6 +317,14 @@ note_lost_era(OrrReplication *self, const OrrLineage *theirs)
     }
 }
 
+/* The new primary has made its own change from lww, and remembers all its histories since. */
+static bool
+has_left_lww_apart(const OrrReplication *self, const OrrLineage *theirs)
+{
+    return theirs->count < G_N_ELEMENTS(theirs->histories) &&
+           theirs->histories[0].epoch > orr_lineage_newest(&self->lineage)->epoch;
+}
+
 void
 orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *out)
 {
@@ -346,7 +354,7 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     if (ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
         return;
     }
-    if (began_with_data && !beyond_memory) {
+    if (began_with_data && (!beyond_memory || has_left_lww_apart(self, theirs))) {
         note_lost_era(self, theirs);
         listing.after = 0;
         cut_short = true;
