@@ -3,6 +3,7 @@
 #include "model_state.h"
 
 #include <orrery/members.h>
+#include <orrery/slotmap.h>
 
 void
 sim_model_drop_bases(const ModelHost *host)
@@ -228,6 +229,19 @@ sim_model_has_mate_of_older_era(const ModelHost *host)
         }
     }
     return false;
+}
+
+/* A member that was left behind has taken over with its writes. Or a target has returned, and
+ * serves old ASKs until it hears that the source has closed the slot. */
+bool
+sim_model_has_unseen_writes(const ModelSight *sight)
+{
+    const ModelKey *key = sight->key;
+
+    return (key->unseen_writer != NULL && key->unseen_writer->has_led_behind) ||
+           (sight->host->model->was_abandoned[key->slot] &&
+            orr_slotmap_get(sim_host_slotmap(sight->host->host), key->slot).state ==
+                ORR_SLOT_IMPORTING);
 }
 
 void

@@ -604,6 +604,8 @@ sim_model_look(ModelHost *host)
     if (host->runs_lww) {
         note_rebuild(host);
         follow_force(host, &view, shard);
+        host->has_led_behind |=
+            view.serving && view.shard_epoch > shard->epoch && sim_model_is_left_behind(host);
         return view.serving;
     }
     shard->epoch = view.serving ? view.shard_epoch : shard->epoch;

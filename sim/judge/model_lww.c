@@ -572,17 +572,6 @@ has_come_by_move(const ModelHost *host, const ModelKey *key)
            has_slot(host, key);
 }
 
-/* A target that returns serves old ASKs until it hears that the source has closed the slot. */
-static bool
-is_at_abandoned_target(const ModelSight *sight)
-{
-    uint16_t slot = sight->key->slot;
-
-    return sight->host->model->was_abandoned[slot] &&
-           orr_slotmap_get(sim_host_slotmap(sight->host->host), slot).state ==
-               ORR_SLOT_IMPORTING;
-}
-
 void
 sim_model_check(const ModelSight *sight)
 {
@@ -593,8 +582,8 @@ sim_model_check(const ModelSight *sight)
 
     owner.is_primary =
         merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
-    if (is_at_abandoned_target(sight) || ((key->merges || merges) && owner.is_primary &&
-                                          sim_model_has_mate_of_older_era(sight->host))) {
+    if (sim_model_has_unseen_writes(sight) || ((key->merges || merges) && owner.is_primary &&
+                                               sim_model_has_mate_of_older_era(sight->host))) {
         key->is_ignored = true;
         return;
     }

@@ -168,6 +168,9 @@ struct ModelKey {
     uint32_t cluster;
     uint16_t slot;
     bool is_ignored;
+    /* This member has written the key while it was left behind, which the model does not
+     * follow. */
+    const struct ModelHost *unseen_writer;
     bool has_async_rest; /* A member that is down may still bring writes from before lww. */
     GPtrArray *writes;   /* of ModelWrite, in order of time */
     ModelWrite *tip;     /* async: the write whose result a primary must have */
@@ -216,6 +219,7 @@ typedef struct ModelHost {
     bool died_in_purge;               /* Its next start may write the remaining deletes. */
     const SimHost *forgotten_only_by; /* NULL if several nodes have forgotten it */
     bool returned_behind; /* It was met again while it still ran lww, and its shard did not. */
+    bool has_led_behind;  /* It has won an election while it was left behind. */
     bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
     bool was_left_out;    /* a base was sought without it, after `leave` */
     OrrTime forgotten_ns; /* when the first node forgot it */
@@ -392,6 +396,7 @@ void sim_model_drop_bases(const ModelHost *host);
 bool sim_model_is_of_older_era(const ModelHost *host);
 /* True if such a member takes writes or merges with this host. Either side may win. */
 bool sim_model_has_mate_of_older_era(const ModelHost *host);
+bool sim_model_has_unseen_writes(const ModelSight *sight);
 /* The data of both sides merge, so the model stops judging the keys of the host's shard. */
 void sim_model_ignore_keys(const ModelHost *host);
 

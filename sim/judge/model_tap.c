@@ -223,6 +223,17 @@ delete_other_parts(ModelHost *host, const ModelKey *key)
 }
 
 static void
+note_unseen_writes(ModelHost *host, const OrrTapCommand *command)
+{
+    for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
+        for (ModelKey *part = sim_model_key(host, command->args[i]); part != NULL;
+             part = part->next_part) {
+            part->unseen_writer = host;
+        }
+    }
+}
+
+static void
 on_before(void *context, const OrrTapCommand *command)
 {
     static const char *const MOVES[] = {"migrate", "restore-asking", NULL};
@@ -241,6 +252,9 @@ on_before(void *context, const OrrTapCommand *command)
     if (strcmp(command->name, "exec") == 0) {
         model->in_exec = true;
         model->exec_first = model->writes->len;
+    }
+    if (command->writes && command->first_key != 0 && sim_model_is_left_behind(host)) {
+        note_unseen_writes(host, command);
     }
     if (model->has_failed || command->first_key == 0 || is_one_of(command, MOVES) ||
         sim_model_is_left_behind(host) || !read_operands(host, command)) {
