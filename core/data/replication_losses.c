@@ -299,9 +299,9 @@ close_ledger(const Listing *listing, bool cut_short)
     }
 }
 
-/* The new primary has missed an era of lww, whose writes no backlog has. So the caller lists
- * all keys, and the deletes are found as those of a lost flush are: among the keys that the new
- * primary had before it took over. */
+/* The new primary may have missed writes under lww, which no backlog has. So this node compares
+ * its keys with the full copy. Lost deletes are among the keys that the new primary had before
+ * it took over. */
 static void
 note_lost_era(OrrReplication *self, const OrrLineage *theirs)
 {
@@ -311,7 +311,7 @@ note_lost_era(OrrReplication *self, const OrrLineage *theirs)
         if (theirs->histories[i].epoch > epoch) {
             self->settled_version = theirs->histories[i].start_version;
             self->flushed = (OrrSlotRange){0, ORR_SLOT_COUNT - 1};
-            self->has_lost_flush = true;
+            self->has_lost_flush = self->has_lost_era = true;
             return;
         }
     }
@@ -356,8 +356,6 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     }
     if (began_with_data && (!beyond_memory || has_left_lww_apart(self, theirs))) {
         note_lost_era(self, theirs);
-        listing.after = 0;
-        cut_short = true;
     }
     if (cut_short) {
         list_beyond_backlog(&listing);
@@ -371,27 +369,57 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     close_ledger(&listing, cut_short || beyond_memory);
 }
 
+static bool
+is_owned_value(const Listing *listing, const OrrRecord *record)
+{
+    return (record->kind == ORR_RECORD_HASH_FIELD || record->kind == ORR_RECORD_STRING) &&
+           listing->is_lost(listing->context, record->slot);
+}
+
+/* Looks for the key or field that the record names. */
+static bool
+find_value(const OrrKeyspace *keyspace, const OrrRecord *record, OrrValue *value)
+{
+    return (record->kind == ORR_RECORD_HASH_FIELD
+                ? orr_keyspace_get_field(keyspace, record->slot, record->key, record->field,
+                                         ORR_ANY_TIME, value)
+                : orr_keyspace_get(keyspace, record->slot, record->key, ORR_ANY_TIME, value)) ==
+           ORR_OK;
+}
+
 /* A record of the copy is listed as a lost delete if it is from before the branch, and this
  * node no longer has its key or field. */
 static void
 list_if_revived(const OrrRecord *record, void *context)
 {
     Listing *listing = context;
-    const OrrKeyspace *mine = listing->old;
     bool is_field = record->kind == ORR_RECORD_HASH_FIELD;
     OrrValue value;
 
-    if ((is_field || record->kind == ORR_RECORD_STRING) && record->version <= listing->after &&
-        listing->is_lost(listing->context, record->slot) &&
-        (is_field ? orr_keyspace_get_field(mine, record->slot, record->key, record->field,
-                                           ORR_ANY_TIME, &value)
-                  : orr_keyspace_get(mine, record->slot, record->key, ORR_ANY_TIME, &value)) !=
-            ORR_OK) {
+    if (record->version <= listing->after && is_owned_value(listing, record) &&
+        !find_value(listing->old, record, &value)) {
         list(listing,
              &(OrrRecord){.kind = is_field ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_DELETE,
                           .version = listing->after + 1,
                           .key = record->key,
                           .field = record->field});
+    }
+}
+
+/* A record of this node is listed if the copy lacks it, or has another value or expiry. */
+static void
+list_if_replaced(const OrrRecord *record, void *context)
+{
+    Listing *listing = context;
+    OrrValue mine = {0};
+    OrrValue theirs = {0};
+
+    if (is_owned_value(listing, record) && find_value(listing->old, record, &mine) &&
+        (!find_value(listing->self->config.keyspace, record, &theirs) ||
+         mine.type != theirs.type || !orr_bytes_equal(mine.value, theirs.value) ||
+         mine.expire_ms != theirs.expire_ms ||
+         mine.field_expire_ms != theirs.field_expire_ms)) {
+        list(listing, record);
     }
 }
 
@@ -411,7 +439,11 @@ orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old, OrrSl
            orr_keyspace_iterate(self->config.keyspace, &cursor, SCAN_BUDGET, list_if_revived,
                                 &listing) > 0) {
     }
-    self->has_lost_flush = false;
+    cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
+    while (self->has_lost_era &&
+           orr_keyspace_iterate(old, &cursor, SCAN_BUDGET, list_if_replaced, &listing) > 0) {
+    }
+    self->has_lost_flush = self->has_lost_era = false;
     if (listing.count > 0) {
         close_ledger(&listing, true); /* One line stands for all writes to its key. */
     }

@@ -134,6 +134,7 @@ struct OrrReplication {
     uint64_t settled_branch;
     OrrVersion settled_version; /* Both sides have the writes up to this one. */
     bool has_lost_flush;        /* The lost writes include a FLUSH, or an era of lww. */
+    bool has_lost_era;          /* They may include writes under lww. */
     OrrSlotRange flushed;       /* This range covers the slots of all such records. */
 };
 
