@@ -487,11 +487,13 @@ take_expiry(OrrLww *self, OrrNow now, OrrLwwName name, int64_t expire_ms)
     if (status != ORR_OK) {
         return status;
     }
-    if (name.is_field) { /* The operation carries the value of the field, too. */
+    if (name.is_field) {
+        /* An expired life of the hash ends first. Otherwise a NOTE_TIMELY for the deadline of
+         * the field would put the field into that life. */
         OrrLwwName whole = lww_whole_key(&name);
-        Item head = orr_lww_read(self, &whole);
+        Item head = orr_lww_read_current(self, &whole);
 
-        pass_head_on(self, &head);
+        pass_head_on(self, &head); /* The operation carries the value of the field, too. */
     }
     set_expiry(self, &name, expire_ms);
     return ORR_OK;

@@ -331,6 +331,36 @@ test_a_stamp_ahead_begins_no_life(void)
     }
 }
 
+/* A member with a fast clock lacks the expiry of a hash, and begins its next life with an
+ * increment. That field gets a deadline before its stamp, and must stay until then. */
+static void
+test_a_field_of_a_new_life_gets_a_deadline_before_its_stamp(void)
+{
+    Rig rig;
+
+    begin(&rig, 2, BY_BACKLOG, 1);
+    rig_hset(&rig, 0, "h", "old", "1");
+    rig_run(&rig, 2 * S);
+    rig.cut[0][1] = true;
+    rig_expire(&rig, 0, "h", 100);
+    rig_run(&rig, 200 * MS);
+    rig.members[1].clock_ahead_ms = 400;
+    rig_hadd(&rig, 1, "h", "f", 7);
+    orr_lww_flush(rig.members[1].lww, rig_now(&rig.members[1]));
+    rig_run(&rig, 50 * MS);
+    T_STR_EQ(rig_hget(&rig, 0, "h", "f"), "7");
+
+    expire(&rig, 0, EXPIRING_FIELD, "h", 200);
+    T_STR_EQ(rig_hget(&rig, 0, "h", "f"), "7");
+    T_STR_EQ(rig_hget(&rig, 0, "h", "old"), "-");
+    rig.cut[0][1] = false;
+    rig_run(&rig, 10 * S);
+    for (unsigned at = 0; at < rig.count; at++) {
+        T_STR_EQ(rig_get(&rig, at, "h"), "-");
+    }
+    rig_clear(&rig);
+}
+
 /* A renewed string survives a long cut. Keys that come and go during the cut are not kept. */
 static void
 test_only_old_keys_are_kept_for_the_absent(void)
@@ -566,6 +596,7 @@ static const Test TESTS[] = {
     TEST(test_a_life_ends_after_its_writer_has_dropped_it),
     TEST(test_survivors_of_a_delete_expire),
     TEST(test_a_stamp_ahead_begins_no_life),
+    TEST(test_a_field_of_a_new_life_gets_a_deadline_before_its_stamp),
     TEST(test_only_old_keys_are_kept_for_the_absent),
     TEST(test_a_hash_wins_over_a_counter),
     TEST(test_a_conflict_after_a_restart),
