@@ -124,8 +124,10 @@ copy_value(OrrCommandContext *context, OrrBytes from, const OrrValue *value, Orr
         orr_emit_string(context, to, value->value, value->expire_ms);
         return;
     }
-    (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
-                                   copy_field, &copy);
+    /* Under lww, the copy of an expired field would replace a concurrent write. */
+    (void)orr_keyspace_scan_fields_at(context->keyspace, value->slot, from, 0, SIZE_MAX,
+                                      context->merges ? orr_lookup_ms(context) : ORR_ANY_TIME,
+                                      copy_field, &copy);
 }
 
 static void
