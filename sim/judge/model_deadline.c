@@ -194,6 +194,25 @@ sim_model_may_expire_at(const ModelWindow *window, unsigned index, const ModelTe
     return first_ms;
 }
 
+/* Rule 2: a member that lacked this deadline has written after it. A member with a slower clock
+ * may have both, and still shows that write as part of the old life. */
+static bool
+has_write_beyond(const ModelWindow *window, int64_t deadline_ms, const ModelText *field)
+{
+    unsigned first = 0;
+
+    while (deadline_in(&window->writes[first]->after, field) != deadline_ms) {
+        first++;
+    }
+    for (unsigned i = 1; i < window->count; i++) {
+        if (i != first && !knew(window, i, first) && !knew(window, first, i) &&
+            window->writes[i]->stamp.wall_ms >= deadline_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* True if every other write came before the one that has this deadline, or knew all of these
  * and did not change it in time. */
 static bool
@@ -226,7 +245,7 @@ is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
             return false;
         }
     }
-    return true;
+    return !has_write_beyond(window, deadline_ms, field);
 }
 
 /* Rule 5: data that survives a delete gets its deadline back by an answer of its writer. That
