@@ -3,6 +3,8 @@
 
 #include "wire/decimal.h"
 
+#include <orrery/slots.h>
+
 /* The operations that a member has had, if it may have evicted some of them; or NULL. */
 static const Marks *
 seen_by_evicting(const OrrLww *self, const OrrId *member)
@@ -77,6 +79,13 @@ orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersione
 /* Blind writes. The rule above needs the writer's last heartbeat, which may be old or missing.
  * A note travels with the write. */
 
+bool
+orr_lww_stands_for_all_slots(const OrrLww *self, const OrrLwwName *head)
+{
+    return self->config.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
+           head->slot == orr_slot_of_key(head->key);
+}
+
 /* Increments count only on top of a number, and a string removes earlier fields by itself. */
 static bool
 may_take_increments(const OrrWrite *write)
@@ -126,22 +135,36 @@ orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal
 
         until = MIN(until, (Mark)before_ms << MARK_LOGICAL_BITS);
     }
-    *removal = orr_lww_with_note(self, removal, &stamp, NOTE_BLIND,
-                                 MAX(until, orr_mark_of(&removal->write.stamp)));
+    *removal = orr_lww_with_note(
+        self, removal, &stamp,
+        orr_lww_stands_for_all_slots(self, &head->name) ? NOTE_BLIND_IN_SLOT : NOTE_BLIND,
+        MAX(until, orr_mark_of(&removal->write.stamp)));
 }
 
 /* The mark of a note stays when its write gets an earlier stamp (skew.c). */
-Mark
-orr_lww_blind_until(const OrrVersioned *value)
+static Mark
+noted_until(const OrrVersioned *value, Note kind)
 {
     Mark mark = 0;
 
     for (size_t i = 0; i < value->share_count; i++) {
-        if (value->shares[i].count == 0 && value->shares[i].number == NOTE_BLIND) {
+        if (value->shares[i].count == 0 && value->shares[i].number == kind) {
             mark = MAX(mark, (Mark)value->shares[i].sum);
         }
     }
     return MIN(mark, MAX(orr_mark_of(&value->write.stamp), orr_mark_of(&value->write.removed)));
+}
+
+Mark
+orr_lww_blind_until(const OrrVersioned *value)
+{
+    return MAX(noted_until(value, NOTE_BLIND), noted_until(value, NOTE_BLIND_IN_SLOT));
+}
+
+Mark
+orr_lww_blind_in_all_slots_until(const OrrVersioned *value)
+{
+    return noted_until(value, NOTE_BLIND);
 }
 
 void

@@ -21,6 +21,11 @@ OrrVersioned orr_lww_note_replaced_string(OrrLww *self, const Item *item, const 
                                           const OrrVersioned *value);
 /* The latest mark of such a note; 0 if there is none. */
 Mark orr_lww_blind_until(const OrrVersioned *value);
+/* The writer cannot know in which slots a spread hash had fields. So its delete in the slot of
+ * the name stands for all. */
+bool orr_lww_stands_for_all_slots(const OrrLww *self, const OrrLwwName *head);
+/* As orr_lww_blind_until(), for the fields in the other slots. */
+Mark orr_lww_blind_in_all_slots_until(const OrrVersioned *value);
 /* Takes the increments that a blind write in `side` has replaced out of the result of a merge.
  */
 void orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result);

@@ -72,6 +72,9 @@ typedef enum Note {
        added, or its earlier increments were replaced by then. */
     NOTE_INFORMED,
     NOTE_RENAMED, /* The node has deleted the item in a RENAME (renames.h). */
+    /* This is NOTE_BLIND for the fields of one slot. In the slot of its name, NOTE_BLIND stands
+       for all slots of a spread hash. */
+    NOTE_BLIND_IN_SLOT,
 } Note;
 
 typedef struct Peer {

@@ -408,9 +408,10 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
 
 /* The corrections that a merge needs, as operations of this member. */
 typedef struct Sequel {
-    bool replaced;  /* increments that the winner had evicted, or did not know */
-    bool repeats;   /* must_repeat() */
-    Mark cleared;   /* fields up to this mark, likewise */
+    bool replaced; /* increments that the winner had evicted, or did not know */
+    bool repeats;  /* must_repeat() */
+    Mark cleared;  /* fields up to this mark, likewise */
+    Mark cleared_in_all_slots;
     OrrStamp blind; /* See orr_lww_new_blind_write(). */
     int64_t lost_expire_ms;
     bool valued;       /* the item has got a value */
@@ -419,33 +420,30 @@ typedef struct Sequel {
 } Sequel;
 
 static void
-clear_fields(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
+clear_fields(OrrLww *self, const OrrLwwName *name, const Sequel *sequel, Mark until)
 {
-    Mark until = sequel->cleared;
-
     orr_lww_end_evicted_sums(self, name, &sequel->blind);
     if (!orr_lww_purge(self, name, NULL, until)) {
         orr_lww_delete_until(self, name, until);
     }
 }
 
-/* The writer cannot know in which slots a spread hash had fields. Its delete in the slot of the
- * key stands for all. */
 static void
 clear_evicted(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 {
     OrrLwwName part = *name;
 
-    if (self->config.hash_slot_by != ORR_HASH_SLOT_BY_FIELD ||
-        name->slot != orr_slot_of_key(name->key)) {
-        clear_fields(self, name, sequel);
+    if (!orr_lww_stands_for_all_slots(self, name)) {
+        clear_fields(self, name, sequel, sequel->cleared);
         return;
     }
     for (uint32_t slot = orr_lww_spread_next(self, name->key, 0); slot < ORR_SLOT_COUNT;
          slot = orr_lww_spread_next(self, name->key, slot + 1)) {
+        Mark until = slot == name->slot ? sequel->cleared : sequel->cleared_in_all_slots;
+
         part.slot = (uint16_t)slot;
-        if (orr_lww_has_fields(self, &part)) {
-            clear_fields(self, &part, sequel);
+        if (until != 0 && orr_lww_has_fields(self, &part)) {
+            clear_fields(self, &part, sequel, until);
         }
     }
 }
@@ -538,7 +536,11 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     sequel.replaced |= order != 0 && replaces_more(lost, won);
     orr_lww_replace_blindly(self, ours, &result);
     orr_lww_replace_blindly(self, news, &result);
-    if (orr_lww_blind_until(news) > orr_lww_blind_until(ours)) {
+    if (orr_lww_blind_in_all_slots_until(news) > orr_lww_blind_in_all_slots_until(ours)) {
+        sequel.cleared_in_all_slots = orr_lww_blind_in_all_slots_until(news);
+    }
+    if (orr_lww_blind_until(news) > orr_lww_blind_until(ours) ||
+        sequel.cleared_in_all_slots != 0) {
         sequel.cleared = orr_lww_blind_until(news);
         sequel.blind = orr_lww_new_blind_write(self, ours, news);
     }
