@@ -147,6 +147,19 @@ may_lack_new_field(const Item *item, unsigned index)
            is_whole(window->writes[index]);
 }
 
+/* The delete of a spread hash in a cache also takes the concurrent writes to its other parts
+ * that have an earlier stamp. With a slow clock, these can come after it. */
+static bool
+may_precede_blind_delete(const ModelWindow *window, unsigned index)
+{
+    const ModelKey *first = sim_model_key(window->sight->host, window->sight->key->name);
+    const ModelWrite *write = window->writes[index];
+
+    return first != window->sight->key && first->blind_ms != 0 &&
+           (index > 0 ? write->stamp.wall_ms : write->clock_ms - window->slack_ms) <=
+               first->blind_ms;
+}
+
 static void
 find_fate(Item *item, unsigned index)
 {
@@ -160,7 +173,7 @@ find_fate(Item *item, unsigned index)
     uint64_t removers = has(item->adds, index) ? item->deletes | item->puts : item->deletes;
 
     if (deadline_ms != INT64_MAX || is_evicted || may_be_forgotten(item, index) ||
-        may_end_with_evicted(item, index)) {
+        may_end_with_evicted(item, index) || may_precede_blind_delete(window, index)) {
         item->may_go |= bit(index);
     }
     if (index == 0 && window->sight->key->has_counted) {

@@ -183,7 +183,9 @@ struct ModelKey {
     GArray *in_base;    /* of OrrStamp: the last write of each writer before the base */
     OrrTime evicted_ns; /* when a member last evicted it; or -1 */
     OrrTime gone_ns;    /* the same, but no new base resets it; or 0 */
-    bool merges;        /* its last write was under lww */
+    int64_t
+        blind_ms; /* With parts: a cache has deleted the whole hash with this stamp; or 0. */
+    bool merges;  /* its last write was under lww */
     bool is_adrift;
     bool is_marked;   /* one of its writes has come to be at risk since the last look */
     bool has_counted; /* it has had an increment under lww */

@@ -216,8 +216,19 @@ may_answer_for_replica(const ModelHost *host, const OrrTapCommand *command)
 static void
 delete_other_parts(ModelHost *host, const ModelKey *key)
 {
-    if (key->next_part != NULL && host->model->has_had_cache &&
-        orr_node_lww(host->host->node) != NULL) {
+    ModelKey *first = sim_model_key(host, key->name);
+
+    if (!host->model->has_parts || !host->model->has_had_cache ||
+        orr_node_lww(host->host->node) == NULL) {
+        return;
+    }
+    if (key == first) {
+        int64_t stamp_ms =
+            MAX(orr_tap_last_stamp(host->host->node).wall_ms, sim_model_clock(host->host));
+
+        first->blind_ms = MAX(first->blind_ms, stamp_ms);
+    }
+    if (key->next_part != NULL) {
         host->tap.evicted(host, key->name);
     }
 }
