@@ -217,6 +217,9 @@ _.yaml_ appended, comes first.
 *--owners*
 	hunt: draw short runs that check only who serves the slots.
 
+*--contention*
+	hunt: draw runs in which many writes meet on very few keys.
+
 *--reassign*
 	hunt: draw runs in which other shards take a slot from an absent one, or in
 	which a link holds up an entry of the Raft log.

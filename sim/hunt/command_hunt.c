@@ -51,6 +51,7 @@ const SimOption sim_hunt_options[] = {
     {"founding", 0, NULL,
      "Draw runs in which faults and commands come while the cluster forms"},
     {"owners", 0, NULL, "Draw short runs that check only who serves the slots"},
+    {"contention", 0, NULL, "Draw runs in which many writes meet on very few keys"},
     {"mutate", 0, NULL,
      "Keep the timeline of each FILE, and add a few faults near its moments"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
@@ -521,7 +522,7 @@ read_size(const SimOptions *options, bool has_app, Hunt *self)
         [SIM_HUNT_MISTAKES] = "mistakes",     [SIM_HUNT_STALE_DISK] = "stale-disk",
         [SIM_HUNT_REASSIGN] = "reassign",     [SIM_HUNT_LONG_ABSENCE] = "long-absence",
         [SIM_HUNT_FOUNDING] = "founding",     [SIM_HUNT_MUTATE] = "mutate",
-        [SIM_HUNT_OWNERS] = "owners",
+        [SIM_HUNT_OWNERS] = "owners",         [SIM_HUNT_CONTENTION] = "contention",
     };
     const char *chosen = has_app ? "app" : NULL;
 

@@ -26,6 +26,7 @@ typedef enum SimHuntSize {
     SIM_HUNT_LONG_ABSENCE, /* One node misses a series of changes. */
     SIM_HUNT_FOUNDING,     /* Faults and commands come while the cluster forms. */
     SIM_HUNT_OWNERS,       /* A short run checks only who serves the slots. */
+    SIM_HUNT_CONTENTION,   /* Many writes meet on very few keys. */
     SIM_HUNT_MUTATE,       /* The timeline of a file gets a few more commands. */
 } SimHuntSize;
 

@@ -60,7 +60,8 @@ draw_shards(SimDraw *self)
     bool is_small = (self->traits & HUNT_SMALL) != 0;
     unsigned shards = sim_templates_number(templates, shard_counts(self, is_lww));
     unsigned replicas = sim_templates_number(
-        templates, self->size == SIM_HUNT_MISTAKES || self->size == SIM_HUNT_LONG_ABSENCE
+        templates, self->size == SIM_HUNT_MISTAKES || self->size == SIM_HUNT_LONG_ABSENCE ||
+                           self->size == SIM_HUNT_CONTENTION
                        ? "{1|2|2}"
                    : self->size == SIM_HUNT_REASSIGN ? "{0|1}"
                    : self->size == SIM_HUNT_OWNERS   ? "{0|0|1|1|2}"
@@ -100,6 +101,8 @@ sim_draw_cluster(SimDraw *self)
     sim_draw_each(self, sim_hunt_settings, add_setting);
     if (self->size == SIM_HUNT_OWNERS) {
         sim_draw_each(self, sim_hunt_owner_settings, add_setting);
+    } else if (self->size == SIM_HUNT_CONTENTION) {
+        sim_draw_each(self, sim_hunt_contention_settings, add_setting);
     }
     nodes = draw_shards(self);
     set_key(self, "cluster.nodes", "n1..n%u", nodes + spares);
@@ -112,6 +115,9 @@ sim_draw_cluster(SimDraw *self)
         add_setting(self, "voters", "all");
     }
     sim_draw_each(self, sim_hunt_machines, add_machine);
+    if (self->size == SIM_HUNT_CONTENTION) {
+        sim_draw_each(self, sim_hunt_contention_machines, add_machine);
+    }
 }
 
 void
@@ -188,10 +194,12 @@ sim_draw_add_fleet(SimDraw *self, const char *name, const char *clauses)
 void
 sim_draw_fleets(SimDraw *self)
 {
+    const SimHuntRow *fleets = self->size == SIM_HUNT_CONTENTION  ? sim_hunt_contention_fleets
+                               : (self->traits & HUNT_SMALL) != 0 ? sim_hunt_small_fleets
+                                                                  : sim_hunt_fleets;
+
     while (sim_draft_find(self->draft, "workload") == NULL) {
-        sim_draw_each(
-            self, (self->traits & HUNT_SMALL) != 0 ? sim_hunt_small_fleets : sim_hunt_fleets,
-            sim_draw_add_fleet);
+        sim_draw_each(self, fleets, sim_draw_add_fleet);
     }
 }
 

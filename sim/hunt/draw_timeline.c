@@ -670,6 +670,8 @@ sim_draw_timeline(SimDraw *draw)
         sim_draw_founding(&self);
     } else if (draw->size == SIM_HUNT_OWNERS) {
         sim_draw_owners(&self);
+    } else if (draw->size == SIM_HUNT_CONTENTION) {
+        sim_draw_contention(&self);
     } else if (draw->size == SIM_HUNT_MUTATE) {
         sim_draw_mutation(&self);
     } else {

@@ -6,6 +6,7 @@ sim_sources += files(
   'draw.c',
   'draw_app.c',
   'draw_closing.c',
+  'draw_contention.c',
   'draw_owners.c',
   'draw_setup.c',
   'draw_shifting.c',

@@ -55,6 +55,9 @@ void sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsi
 /* Adds a fault or a command near one of the moments, or at a trigger. */
 void sim_draw_strike(Timeline *self);
 
+/* draw_contention.c */
+void sim_draw_contention(Timeline *self);
+
 /* draw_founding.c */
 void sim_draw_founding(Timeline *self);
 

@@ -164,6 +164,11 @@ extern const SimHuntRow sim_hunt_owner_settings[]; /* `--owners` draws these aft
 extern const SimHuntRow sim_hunt_machines[];
 extern const SimHuntRow sim_hunt_fleets[];
 extern const SimHuntRow sim_hunt_small_fleets[];
+/* `--contention` draws these after the other settings and machines, and in place of the fleets.
+ */
+extern const SimHuntRow sim_hunt_contention_settings[];
+extern const SimHuntRow sim_hunt_contention_machines[];
+extern const SimHuntRow sim_hunt_contention_fleets[];
 extern const SimHuntRow sim_hunt_consequences[]; /* These rows only add traits. */
 extern const SimHuntRow sim_hunt_expectations[];
 
