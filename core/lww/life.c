@@ -289,6 +289,30 @@ has_later_life(const OrrLww *self, const OrrVersioned *news, const OrrVersioned 
            orr_stamp_compare(&news->write.stamp, &ours->write.stamp) < 0;
 }
 
+/* Only the writer of an expiry knows that it has not renewed it since. But it may have evicted
+ * the value, or dropped one that is stable here, and then corrects nothing. */
+static bool
+may_end(const OrrLww *self, const OrrVersioned *expired)
+{
+    OrrStamp latest = orr_versioned_latest(expired);
+    const Peer *writer = orr_lww_find_peer(self, &latest.node);
+
+    return is_own(self, &latest) || (writer != NULL && writer->has_evicted) ||
+           orr_marks_have(self->stable, &latest) || orr_marks_have(self->floor, &latest);
+}
+
+Mark
+orr_lww_end_of_received(const OrrLww *self, const OrrVersioned *ours, const OrrVersioned *news)
+{
+    if (!lww_is_expired(news, self->now.wall_ms) || !lww_has_value(news) ||
+        !lww_has_value(ours) || overwrites(ours, news)) {
+        return 0;
+    }
+    Mark end = orr_lww_end_of(news);
+
+    return may_end(self, news) && has_later_life(self, ours, news, end) ? end : 0;
+}
+
 void
 orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *news)
 {
@@ -302,13 +326,7 @@ orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *new
         /* A string that loses against these fields could take their expiry with it. */
         orr_lww_end_fields(self, &item->name, end, end);
     } else if (!overwrites(news, ours)) {
-        /* Only the writer of an expiry knows that it has not renewed it since. But it may have
-         * evicted the value, or dropped one that is stable here, and then corrects nothing. */
-        const Peer *writer = orr_lww_find_peer(self, &latest.node);
-
-        if ((is_own(self, &latest) || (writer != NULL && writer->has_evicted) ||
-             orr_marks_have(self->stable, &latest) || orr_marks_have(self->floor, &latest)) &&
-            has_later_life(self, news, ours, end)) {
+        if (may_end(self, ours) && has_later_life(self, news, ours, end)) {
             (void)orr_lww_read_current(self, &item->name);
         }
     } else if (!lww_has_value(ours)) {
@@ -320,6 +338,17 @@ orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *new
 }
 
 /* After a merge */
+
+void
+orr_lww_end_merged_life(OrrLww *self, const OrrLwwName *name, Mark end)
+{
+    Item item = orr_lww_read(self, name);
+    OrrVersioned rest = item.value;
+
+    if (cut(self, &rest, (Ends){end, end, false})) {
+        orr_lww_keep_only(self, &item, &rest, orr_versioned_expire_ms(&rest));
+    }
+}
 
 typedef struct Survivors {
     const Marks *known; /* the writer of the delete had these operations before it; or NULL */

@@ -543,6 +543,12 @@ void orr_lww_delete_until(OrrLww *self, const OrrLwwName *name, Mark until);
 Item orr_lww_read_current(OrrLww *self, const OrrLwwName *name);
 /* The item has expired. Removes that life if a merge with `news` would bring it back. */
 void orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *news);
+/* Returns the end of an expired life in `news` that a merge would mix with a later one in
+ * `ours`, or 0. Its sender may have dropped that life meanwhile, and then corrects nothing. */
+Mark orr_lww_end_of_received(const OrrLww *self, const OrrVersioned *ours,
+                             const OrrVersioned *news);
+/* Removes the writes up to that end from the result of the merge. */
+void orr_lww_end_merged_life(OrrLww *self, const OrrLwwName *name, Mark end);
 /* True if this member has written a field of the hash, and the writer of the delete `by` may
  * not have known that. */
 bool orr_lww_has_surviving_field(OrrLww *self, const OrrLwwName *name, const OrrStamp *by);

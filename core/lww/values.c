@@ -412,7 +412,8 @@ typedef struct Sequel {
     bool repeats;  /* must_repeat() */
     Mark cleared;  /* fields up to this mark, likewise */
     Mark cleared_in_all_slots;
-    OrrStamp blind; /* See orr_lww_new_blind_write(). */
+    OrrStamp blind;    /* See orr_lww_new_blind_write(). */
+    Mark old_life_end; /* See orr_lww_end_of_received(). */
     int64_t lost_expire_ms;
     bool valued;       /* the item has got a value */
     bool has_new_sum;  /* The item has got a share that it lacked. */
@@ -452,6 +453,9 @@ static void
 follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 {
     orr_lww_purge_item(self, name); /* an evicted one may have come back */
+    if (sequel->old_life_end != 0) {
+        orr_lww_end_merged_life(self, name, sequel->old_life_end);
+    }
     if (sequel->replaced || sequel->repeats) {
         Item item = orr_lww_read(self, name);
 
@@ -544,6 +548,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
         sequel.cleared = orr_lww_blind_until(news);
         sequel.blind = orr_lww_new_blind_write(self, ours, news);
     }
+    sequel.old_life_end = orr_lww_end_of_received(self, ours, news);
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
     list_conflicts(self, name, &result);
     list_shortened(self, name, won, lost);

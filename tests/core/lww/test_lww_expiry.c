@@ -586,7 +586,38 @@ test_evicted_fields_do_not_outlive_their_expiry(void)
     rig_clear(&rig);
 }
 
+/* A member evicts a counter, and begins a new one after the deadline. A reply with the old
+ * counter was on its way, and its sender is lost before it can end that life. */
+static void
+test_a_late_reply_brings_no_expired_sum_back(void)
+{
+    Rig rig;
+
+    begin(&rig, 2, BY_BACKLOG, 1);
+    rig_add(&rig, 1, "k", 1);
+    rig_run(&rig, 2300 * MS); /* No heartbeat makes the expiry stable before the cut. */
+    rig_expire(&rig, 0, "k", 500);
+    rig_run(&rig, 200 * MS);
+    rig_cut(&rig, 1, true);
+    OrrBytes exported = orr_lww_export(rig.members[1].lww, orr_bytes_of_string("k"));
+    g_autofree uint8_t *reply = g_memdup2(exported.data, exported.size);
+
+    T_EQ(orr_lww_evict(rig.members[0].lww, orr_bytes_of_string("k")), ORR_OK);
+    rig_run(&rig, S);
+    rig_add(&rig, 0, "k", 10);
+    rig_expire(&rig, 0, "k", 60000);
+    T_EQ(orr_lww_absorb(rig.members[0].lww, rig_now(&rig.members[0]), NULL,
+                        orr_bytes(reply, exported.size)),
+         ORR_OK);
+
+    T_STR_EQ(rig_get(&rig, 0, "k"), "10");
+    rig_run(&rig, 60 * S);
+    T_STR_EQ(rig_get(&rig, 0, "k"), "-");
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_late_reply_brings_no_expired_sum_back),
     TEST(test_evicted_fields_do_not_outlive_their_expiry),
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
