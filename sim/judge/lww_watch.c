@@ -172,14 +172,15 @@ has_agreed_elsewhere(const LwwMember *member, const LwwWrite *lost)
 }
 
 /* A rebuild drops a delete that its source has seen. There it may have lost to another delete,
- * whose conflict stands for both. */
+ * whose conflict stands for both, or to a write that had been removed, which is no conflict. */
 static bool
 has_listed_twin(const LwwMember *member, const LwwWrite *lost)
 {
     for (guint i = 0; lost->is_delete && i < lost->item->writes->len; i++) {
         const LwwWrite *other = lww_write_at(lost->item, i);
 
-        if (other->is_delete && other->listed && sim_lww_order(other, lost) > 0) {
+        if (((other->is_delete && other->listed) || other->removed.wall_ms != 0) &&
+            sim_lww_order(other, lost) > 0) {
             return orr_lww_is_rebuilding(member->machine);
         }
     }

@@ -409,7 +409,7 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     if (sight.host == NULL || (!all_have_it && key->evicted_ns >= 0 && !is_calm(sight.host))) {
         return;
     }
-    if (key->evicted_ns >= 0 && agreed.data.type == MODEL_NONE &&
+    if (key->evicted_ns >= 0 && (agreed.data.type == MODEL_NONE || !is_calm(sight.host)) &&
         model->world->now_ns - key->evicted_ns < FETCH_NS) {
         return; /* the last copy may be on its way to a member that has asked for it */
     }

@@ -188,6 +188,10 @@ find_fate(Item *item, unsigned index)
         if ((has(removers, i) || may_lack_new_field(item, i)) && may_replace(item, i, index)) {
             item->may_go |= bit(index);
         }
+        /* The delete of a hash may overtake that of a field, and takes only the sums that ended
+         * before it. */
+        item->has_split_sum |=
+            index == 0 && window->sight->key->has_counted && may_lack_new_field(item, i);
         if (has((item->deletes | item->puts) & window->known, i) &&
             must_replace(item, i, index, deadline_ms != INT64_MAX)) {
             item->must_go |= bit(index);

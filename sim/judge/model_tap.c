@@ -233,6 +233,18 @@ delete_other_parts(ModelHost *host, const ModelKey *key)
     }
 }
 
+/* A forwarded deadline may have passed on its way. It then deletes the hash, also if the member
+ * has only its expiry. */
+static bool
+brings_past_deadline(const OrrTapCommand *command)
+{
+    int64_t deadline_ms;
+
+    return strcmp(command->name, "pexpireat") == 0 && command->arg_count > 2 &&
+           sim_model_number((ModelText[]){sim_model_text(command->args[2])}, &deadline_ms) &&
+           deadline_ms - command->wall_ahead_ms <= command->now_ms;
+}
+
 static void
 note_unseen_writes(ModelHost *host, const OrrTapCommand *command)
 {
@@ -274,6 +286,9 @@ on_before(void *context, const OrrTapCommand *command)
     }
     bool deletes = strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
 
+    if (brings_past_deadline(command)) {
+        delete_other_parts(host, run->operands->key);
+    }
     if (is_elsewhere(host, command) ||
         (deletes && model->has_parts &&
          is_outdated_copy(host, run->operands->key, &run->operands->found.data))) {
