@@ -478,6 +478,16 @@ must_fetch(const OrrTapCommand *command)
            strcmp(command->name, "psetex") != 0;
 }
 
+/* Only a delete does not wait for the rest of a hash, which includes its deadline. */
+static bool
+deletes_part(const ModelSight *sight)
+{
+    return sight->command != NULL &&
+           (strcmp(sight->command->name, "del") == 0 ||
+            strcmp(sight->command->name, "unlink") == 0) &&
+           orr_tap_has_only_part(sight->host->host->node, sight->key->name);
+}
+
 /* A member that has evicted a key fetches it before a write that depends on it. */
 static void
 check_fetch(const ModelSight *sight)
@@ -599,7 +609,7 @@ sim_model_check(const ModelSight *sight)
         sim_model_lww_settle(model, key);
         /* A forgotten node has no part in a new base, and keeps the writes that only it has. */
         if (!is_adrift(model, key) && has_base(sight->host, key) &&
-            is_member(sight->host, key)) {
+            is_member(sight->host, key) && !deletes_part(sight)) {
             judge(sight, known_to(sight->host, key, false), false);
             check_fetch(sight);
         }

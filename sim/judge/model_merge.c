@@ -54,11 +54,34 @@ may_replace(const Item *item, unsigned later, unsigned earlier)
     return !is_later(window, earlier, later);
 }
 
+/* The writer of `later` had evicted a sum to which its member has added concurrently. The
+ * others may learn only from that writer's answer that the sum is gone. */
+static bool
+awaits_answer_of_evicting(const Item *item, unsigned later, unsigned earlier)
+{
+    const ModelWindow *window = item->window;
+
+    if (!window->is_cache || window->is_settled || !has(item->adds, earlier) ||
+        sim_model_item(&window->writes[later]->before, item->name) != NULL) {
+        return false;
+    }
+    for (unsigned i = earlier + 1; i < window->count; i++) {
+        if (has(item->adds, i) && window->writes[i]->host == window->writes[earlier]->host &&
+            !knew(window, later, i) && !knew(window, i, later)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 must_replace(const Item *item, unsigned later, unsigned earlier, bool may_expire)
 {
     const ModelWindow *window = item->window;
 
+    if (awaits_answer_of_evicting(item, later, earlier)) {
+        return false;
+    }
     /* Another write has removed the field there, or a deadline. The answer by which a writer
      * applies rule 4 is no write of a client, so the model cannot tell who has received it. */
     if (!surely_touches(item, later)) {

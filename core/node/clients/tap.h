@@ -44,6 +44,9 @@ void orr_tap_attach(OrrNode *node, const OrrTap *tap);
  * received the write with a stamp, or has stopped waiting for it. */
 OrrStamp orr_tap_last_stamp(const OrrNode *node);
 bool orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp);
+/* True if that node has evicted the hash, has got a field of it since, and waits for the rest.
+ */
+bool orr_tap_has_only_part(const OrrNode *node, OrrBytes key);
 
 /* `claimed` has one owner and version in the node's map. Returns a slot of it up to which
  * orr_node_serves_slot() answers as for the first. */

@@ -299,6 +299,12 @@ orr_tap_last_stamp(const OrrNode *node)
 }
 
 bool
+orr_tap_has_only_part(const OrrNode *node, OrrBytes key)
+{
+    return orr_lww_cache_is_part(node, key);
+}
+
+bool
 orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp)
 {
     return orr_marks_have(node->lww.machine->seen, stamp);
