@@ -327,10 +327,27 @@ may_overtake(const OrrLww *self, const OrrVersioned *head)
     return true;
 }
 
+/* A member that has evicted a part of a spread hash shows a new field at once, so the expiry
+ * must travel with that field. */
+static bool
+may_lack_expiry(const OrrLww *self, const OrrVersioned *head)
+{
+    if (self->config.hash_slot_by != ORR_HASH_SLOT_BY_FIELD ||
+        orr_versioned_expire_ms(head) == 0) {
+        return false;
+    }
+    for (guint i = 0; i < self->peers->len; i++) {
+        if (lww_peer_at(self, i)->has_evicted || lww_peer_at(self, i)->is_full) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 pass_head_on(OrrLww *self, const Item *head)
 {
-    if (may_overtake(self, &head->value)) {
+    if (may_overtake(self, &head->value) || may_lack_expiry(self, &head->value)) {
         orr_lww_pass_on(self, head, &head->value);
     }
 }
