@@ -561,10 +561,10 @@ sim_lww_note_absent_peers(SimWorld *world, SimHost *host)
 
     for (size_t i = 0; machine != NULL && orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
         uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &peer.id);
-        OrrTime silent_ns =
-            peer.heard_ns != ORR_NEVER
-                ? sim_host_now(host).mono_ns - peer.heard_ns
-                : world->now_ns - world->judge->lww->members[host->index].begun_ns;
+        OrrTime silent_ns = sim_host_now(host).mono_ns -
+                            (peer.heard_ns != ORR_NEVER
+                                 ? peer.heard_ns
+                                 : world->judge->lww->members[host->index].begun_mono_ns);
 
         if (index < world->host_count &&
             silent_ns + ORR_NS_PER_S >=

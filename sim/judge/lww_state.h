@@ -66,9 +66,9 @@ struct LwwItem {
 struct LwwMember {
     SimWorld *world;
     uint32_t host;
-    OrrLww *machine;  /* as of the last step; see lww_machine() */
-    uint32_t life;    /* counts its machines */
-    OrrTime begun_ns; /* when it got the present one */
+    OrrLww *machine;       /* as of the last step; see lww_machine() */
+    uint32_t life;         /* counts its machines */
+    OrrTime begun_mono_ns; /* when it got the present one */
     OrrTime stepped_ns;
     OrrTime stepped_mono_ns; /* Its own clock showed this time then. */
     uint64_t incarnation;    /* of its machine */

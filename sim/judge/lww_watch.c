@@ -525,7 +525,7 @@ begin_watching(LwwMember *member, const SimHost *host)
     member->shard = sim_roster_index(member->world->names, SIM_ROSTER_SHARD, &view.shard);
     member->life++;
     member->incarnation = orr_tap_last_stamp(host->node).incarnation;
-    member->begun_ns = host->world->now_ns;
+    member->begun_mono_ns = sim_host_now(host).mono_ns;
     member->last = (OrrStamp){0};
     member->conflicts = orr_conflicts_total(orr_lww_conflicts(member->machine));
     orr_lww_watch_conflicts(member->machine, read_conflicts);
