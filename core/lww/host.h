@@ -160,6 +160,9 @@ bool orr_lww_is_unlinking(const OrrLww *lww);
 
 /* True while any items are being removed in the background. */
 bool orr_lww_is_purging(const OrrLww *lww);
+/* Removes the key, or with `field` one of its fields, now if that is still to come. The host
+ * may show it until then. */
+void orr_lww_purge_now(OrrLww *lww, OrrBytes key, const OrrBytes *field);
 
 /* Removes the next items at the cursor of which the token has all writes. So it may be late or
  * repeated. Returns ORR_OK or ORR_MALFORMED. */

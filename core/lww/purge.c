@@ -136,6 +136,16 @@ orr_lww_purge_key(OrrLww *self, OrrBytes key)
     }
 }
 
+void
+orr_lww_purge_now(OrrLww *lww, OrrBytes key, const OrrBytes *field)
+{
+    OrrLwwName name = orr_lww_name(lww, key, field);
+
+    if (orr_lww_fits(&name, ORR_BYTES_EMPTY)) {
+        orr_lww_purge_item(lww, &name);
+    }
+}
+
 /* Beginning and end */
 
 bool

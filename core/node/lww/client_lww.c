@@ -165,20 +165,35 @@ orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
     return true;
 }
 
+/* A write would remove such an item first, after the command has computed its answer from it.
+ * Each further argument may name a field. */
+static void
+purge_operands(OrrLww *machine, const OrrCommandContext *context, OrrBytes key)
+{
+    orr_lww_purge_now(machine, key, NULL);
+    for (size_t i = 2; context->command->field != 0 && i < context->arg_count; i++) {
+        orr_lww_purge_now(machine, key, &context->args[i]);
+    }
+}
+
 void
 orr_client_lww_begin(OrrNode *node, const OrrCommandContext *context)
 {
+    OrrLww *machine = orr_node_lww(node);
     size_t count = context->arg_count;
     g_autofree size_t *words = NULL;
+    bool revives = machine != NULL && orr_lww_catch_up(machine, orr_node_lww_now(node));
 
-    if (orr_node_lww(node) == NULL ||
-        !orr_lww_catch_up(node->lww.machine, orr_node_lww_now(node))) {
+    if (!revives && (machine == NULL || !orr_lww_is_purging(machine))) {
         return;
     }
     words = g_new(size_t, count);
     for (size_t i = orr_command_keys(context->command, context->args, count, words, count);
          i-- > 0;) {
-        orr_lww_revive(node->lww.machine, context->args[words[i]]);
+        if (revives) {
+            orr_lww_revive(machine, context->args[words[i]]);
+        }
+        purge_operands(machine, context, context->args[words[i]]);
     }
 }
 
