@@ -170,45 +170,9 @@ check_majority(EpochVote *self, OrrNow now, OrrEffects *out)
 }
 
 static void
-send_withdrawal(EpochVote *self, uint64_t epoch, const OrrMember *voter, OrrEffects *out)
-{
-    OrrMessage message = {.type = ORR_MESSAGE_VOTE_REQUEST};
-
-    message.vote_request.shard = self->base.context->members->self->shard->id;
-    message.vote_request.epoch = epoch;
-    message.vote_request.flags = ORR_VOTE_WITHDRAWN;
-    orr_tell_member(self->base.context->sender, out, voter, &message);
-}
-
-/* Gives the epoch up, and frees whom it bound, so that they can vote for another at once: where
- * all that are left must agree, two candidates would otherwise hold each other up. Whatever
- * vote for it comes later is not counted any more. */
-static void
-withdraw(EpochVote *self, OrrEffects *out)
-{
-    OrrMembers *members = self->base.context->members;
-
-    if (self->state != ASKING || orr_candidates_collide(self->base.context->settings)) {
-        return;
-    }
-    self->withdrawn = self->epoch;
-    orr_lease_release(members->self, self->epoch);
-    for (size_t i = 0; i < members->count; i++) {
-        const OrrMember *voter = members->list[i];
-        Ballot ballot = orr_epoch_vote_ballot(self, voter);
-
-        /* the answer of a voter that has said nothing may have been lost */
-        if (voter != members->self && orr_members_is_voter(members, voter) &&
-            (ballot == BALLOT_GRANTED || ballot == BALLOT_NONE)) {
-            send_withdrawal(self, self->epoch, voter, out);
-        }
-    }
-}
-
-static void
 cancel(EpochVote *self, OrrEffects *out)
 {
-    withdraw(self, out);
+    orr_epoch_vote_withdraw(self, out);
     self->flags = 0;
     move(self, IDLE);
 }
@@ -221,7 +185,7 @@ try_again(EpochVote *self, OrrTime now_ns, OrrTime at_least, OrrEffects *out)
     OrrTime pause =
         (10 + 20 * (OrrTime)(self->rank + orr_epoch_vote_shard_rank(context))) * ORR_NS_PER_MS;
 
-    withdraw(self, out);
+    orr_epoch_vote_withdraw(self, out);
     self->lost++;
     pause *= 1 << (MIN(self->lost, LOST_MAX) - 1);
     self->stand_at = now_ns + MAX(at_least, pause) + orr_rng_between(&context->rng, 0, pause);
@@ -424,7 +388,7 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
     if (self->state != ASKING || vote->epoch != self->epoch ||
         !orr_id_equal(&vote->shard, &members->self->shard->id)) {
         if (vote->verdict == ORR_VOTE_GRANTED && vote->epoch <= self->withdrawn) {
-            send_withdrawal(self, vote->epoch, voter, out);
+            orr_epoch_vote_send_withdrawal(self, vote->epoch, voter, out);
         }
         return; /* of an attempt that is over */
     }
@@ -488,7 +452,7 @@ take(EpochVote *self, OrrNow now, OrrEffects *out)
                 orr_detector_process_dead(self->base.detector, owner) ||
                 ORR_NAIVE(context->settings, NO_LEASE);
 
-    withdraw(self, out);
+    orr_epoch_vote_withdraw(self, out);
     move(self, IDLE);
     context->current_epoch++;
     orr_lease_elected(&self->leases, now.mono_ns, ORR_NEVER, NULL, 0);
@@ -537,7 +501,7 @@ on_changed(EpochVote *self, OrrNow now, OrrEffects *out)
         }
     }
     if (standing != ORR_STANDING_YES) {
-        withdraw(self, out);
+        orr_epoch_vote_withdraw(self, out);
         move(self, IDLE);
         self->lost = 0;
     } else if (self->state == IDLE && !context->claiming) {

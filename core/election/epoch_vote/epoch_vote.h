@@ -84,6 +84,12 @@ void orr_epoch_vote_put_ballot(EpochVote *self, OrrMember *voter, Ballot ballot)
 uint32_t orr_epoch_vote_count(const EpochVote *self, Ballot ballot);
 /* Whether the votes are a majority also where others vote soon, or did lately. */
 bool orr_epoch_vote_will_last(const EpochVote *self, OrrTime now_ns);
+/* The candidate gives its epoch up, and frees its voters for another candidate. If all
+ * remaining voters must agree, two candidates would otherwise block each other. Later votes for
+ * the epoch do not count. */
+void orr_epoch_vote_withdraw(EpochVote *self, OrrEffects *out);
+void orr_epoch_vote_send_withdrawal(EpochVote *self, uint64_t epoch, const OrrMember *voter,
+                                    OrrEffects *out);
 /* What must hold after each step. */
 void orr_epoch_vote_check_invariants(const EpochVote *self);
 

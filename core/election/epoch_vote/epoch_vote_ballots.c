@@ -1,7 +1,9 @@
 /* epoch_vote_ballots.c - what the voters answered to a candidate, and whether it is enough. */
 #include "election/epoch_vote/epoch_vote.h"
 
+#include "base/like.h"
 #include "membership/members.h"
+#include "membership/tell.h"
 
 #include <glib.h>
 
@@ -132,4 +134,38 @@ orr_epoch_vote_check_invariants(const EpochVote *self)
         g_assert(self->asked_at <= self->expires_at);
     }
     check_ballots(self);
+}
+
+void
+orr_epoch_vote_send_withdrawal(EpochVote *self, uint64_t epoch, const OrrMember *voter,
+                               OrrEffects *out)
+{
+    OrrMessage message = {.type = ORR_MESSAGE_VOTE_REQUEST};
+
+    message.vote_request.shard = self->base.context->members->self->shard->id;
+    message.vote_request.epoch = epoch;
+    message.vote_request.flags = ORR_VOTE_WITHDRAWN;
+    orr_tell_member(self->base.context->sender, out, voter, &message);
+}
+
+void
+orr_epoch_vote_withdraw(EpochVote *self, OrrEffects *out)
+{
+    OrrMembers *members = self->base.context->members;
+
+    if (self->state != ASKING || orr_candidates_collide(self->base.context->settings)) {
+        return;
+    }
+    self->withdrawn = self->epoch;
+    orr_lease_release(members->self, self->epoch);
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *voter = members->list[i];
+        Ballot ballot = orr_epoch_vote_ballot(self, voter);
+
+        /* the answer of a voter that has said nothing may have been lost */
+        if (voter != members->self && orr_members_is_voter(members, voter) &&
+            (ballot == BALLOT_GRANTED || ballot == BALLOT_NONE)) {
+            orr_epoch_vote_send_withdrawal(self, self->epoch, voter, out);
+        }
+    }
 }
