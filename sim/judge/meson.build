@@ -13,6 +13,7 @@ sim_sources += files(
   'check_views.c',
   'check_waits.c',
   'invariant.c',
+  'invariant_epochs.c',
   'judge.c',
   'judge_end.c',
   'judge_item.c',
