@@ -61,12 +61,12 @@ note_lost_flush(OrrReplication *self, const OrrRecord *record)
     OrrSlotRange range = {orr_load_u16(record->value.data),
                           orr_load_u16(record->value.data + 2)};
 
-    if (self->has_lost_flush) {
-        range.first = MIN(range.first, self->flushed.first);
-        range.last = MAX(range.last, self->flushed.last);
+    if (self->may_have_revived) {
+        range.first = MIN(range.first, self->revived_slots.first);
+        range.last = MAX(range.last, self->revived_slots.last);
     }
-    self->flushed = range;
-    self->has_lost_flush = true;
+    self->revived_slots = range;
+    self->may_have_revived = true;
 }
 
 static void
@@ -310,8 +310,8 @@ note_lost_era(OrrReplication *self, const OrrLineage *theirs)
     for (size_t i = 0; i < theirs->count; i++) {
         if (theirs->histories[i].epoch > epoch) {
             self->settled_version = theirs->histories[i].start_version;
-            self->flushed = (OrrSlotRange){0, ORR_SLOT_COUNT - 1};
-            self->has_lost_flush = self->has_lost_era = true;
+            self->revived_slots = (OrrSlotRange){0, ORR_SLOT_COUNT - 1};
+            self->may_have_revived = self->has_lost_era = true;
             return;
         }
     }
@@ -424,8 +424,8 @@ list_if_replaced(const OrrRecord *record, void *context)
 }
 
 void
-orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old, OrrSlotTest is_owned,
-                             const void *context, OrrEffects *out)
+orr_replication_list_differences(OrrReplication *self, const OrrKeyspace *old,
+                                 OrrSlotTest is_owned, const void *context, OrrEffects *out)
 {
     Listing listing = {.self = self,
                        .out = out,
@@ -433,9 +433,10 @@ orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old, OrrSl
                        .is_lost = is_owned,
                        .context = context,
                        .old = old};
-    OrrKeyspaceCursor cursor = orr_keyspace_cursor(self->flushed.first, self->flushed.last);
+    OrrKeyspaceCursor cursor =
+        orr_keyspace_cursor(self->revived_slots.first, self->revived_slots.last);
 
-    while (self->has_lost_flush &&
+    while (self->may_have_revived &&
            orr_keyspace_iterate(self->config.keyspace, &cursor, SCAN_BUDGET, list_if_revived,
                                 &listing) > 0) {
     }
@@ -443,7 +444,7 @@ orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old, OrrSl
     while (self->has_lost_era &&
            orr_keyspace_iterate(old, &cursor, SCAN_BUDGET, list_if_replaced, &listing) > 0) {
     }
-    self->has_lost_flush = self->has_lost_era = false;
+    self->may_have_revived = self->has_lost_era = false;
     if (listing.count > 0) {
         close_ledger(&listing, true); /* One line stands for all writes to its key. */
     }

@@ -53,8 +53,9 @@ void orr_replication_restore_deletes(OrrReplication *self, OrrBytes trailer);
 /* A lost FLUSH names no keys. So after a full copy has replaced the keyspace `old`, this lists
  * the keys that are back in the flushed slots for which `is_owned` holds. After lost writes
  * under lww, it also lists the keys that differ. */
-void orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old,
-                                  OrrSlotTest is_owned, const void *context, OrrEffects *out);
+void orr_replication_list_differences(OrrReplication *self, const OrrKeyspace *old,
+                                      OrrSlotTest is_owned, const void *context,
+                                      OrrEffects *out);
 /* As orr_replication_lose_slots(), for the keys with a version above `after`. */
 void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
                                OrrVersion after, OrrEffects *out);

@@ -133,9 +133,9 @@ struct OrrReplication {
     uint64_t settled_offset;
     uint64_t settled_branch;
     OrrVersion settled_version; /* Both sides have the writes up to this one. */
-    bool has_lost_flush;        /* The lost writes include a FLUSH, or an era of lww. */
+    bool may_have_revived;      /* The lost writes include a FLUSH, or an era of lww. */
     bool has_lost_era;          /* They may include writes under lww. */
-    OrrSlotRange flushed;       /* This range covers the slots of all such records. */
+    OrrSlotRange revived_slots; /* The full copy may bring deleted keys back in these slots. */
 };
 
 /* shared */

@@ -79,7 +79,8 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
 {
     OrrNode *node = context;
 
-    orr_replication_list_revived(node->replication, node->keyspace, owns_slot, node, node->out);
+    orr_replication_list_differences(node->replication, node->keyspace, owns_slot, node,
+                                     node->out);
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
     node->keyspace = fresh;
     ORR_TELL_LISTENERS(on_replaced, node);

@@ -227,7 +227,7 @@ orr_node_settle_heritage(OrrNode *node)
 
 /* A forgotten primary may have its lease from voters that no longer take part in an accord. */
 static bool
-may_serve_forgotten(const OrrNode *node, const OrrShard *shard)
+has_forgotten_lease_holder(const OrrNode *node, const OrrShard *shard)
 {
     const OrrMembers *members = node->context.members;
 
@@ -245,7 +245,7 @@ share_out_dead(OrrNode *node, OrrEffects *out)
         const OrrShard *shard = members->shards[i];
 
         if (is_dead(node, shard) && shard->dead_since != 0 &&
-            !may_serve_forgotten(node, shard) &&
+            !has_forgotten_lease_holder(node, shard) &&
             due_at(node, shard) + delay <= node->now.mono_ns &&
             orr_node_share_out(node, shard, out)) {
             orr_node_trace(node, ORR_TRACE_NOTE, &shard->primary,
