@@ -125,7 +125,8 @@ void
 orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal)
 {
     OrrStamp stamp = removal->write.removed;
-    Mark until = MIN(orr_mark_of(&stamp), orr_lww_end_of(&head->value));
+    Mark end = MIN(orr_mark_of(&stamp), orr_lww_end_of(&head->value));
+    Mark until = end;
 
     if (!self->cache.evicted || head->name.is_field || lww_has_value(&head->value)) {
         return;
@@ -134,6 +135,10 @@ orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal
         int64_t before_ms = CLAMP(lww_peer_at(self, i)->confirmed_ms - 1, 0, MARK_WALL_MAX_MS);
 
         until = MIN(until, (Mark)before_ms << MARK_LOGICAL_BITS);
+    }
+    /* An eviction also waits for the earlier writes, and can be later than those heartbeats. */
+    for (guint i = 0; !self->some_absent && i < self->evicted->len; i++) {
+        until = MAX(until, MIN(end, orr_marks_at(self->evicted, i)->mark));
     }
     *removal = orr_lww_with_note(
         self, removal, &stamp,
