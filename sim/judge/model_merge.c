@@ -61,12 +61,15 @@ awaits_answer_of_evicting(const Item *item, unsigned later, unsigned earlier)
 {
     const ModelWindow *window = item->window;
 
-    if (!window->is_cache || window->is_settled || !has(item->adds, earlier) ||
+    bool is_sum = earlier > 0 ? has(item->adds, earlier) : window->sight->key->has_counted;
+
+    if (!window->is_cache || window->is_settled || !is_sum ||
         sim_model_item(&window->writes[later]->before, item->name) != NULL) {
         return false;
     }
     for (unsigned i = earlier + 1; i < window->count; i++) {
-        if (has(item->adds, i) && window->writes[i]->host == window->writes[earlier]->host &&
+        if (has(item->adds, i) &&
+            (earlier == 0 || window->writes[i]->host == window->writes[earlier]->host) &&
             !knew(window, later, i) && !knew(window, i, later)) {
             return true;
         }
