@@ -269,6 +269,12 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
     if ((record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
         find_increment(context, &by)) {
         orr_node_lww_add(node, record, by);
+    } else if (record->kind == ORR_RECORD_STRING && record->expire_ms != ORR_EXPIRE_NEVER &&
+               orr_expires_at_once(context, record->expire_ms)) {
+        /* The expired string would take concurrent increments from after its deadline. */
+        write_record(
+            node, context,
+            &(OrrRecord){.kind = ORR_RECORD_DELETE, .slot = record->slot, .key = record->key});
     } else {
         write_record(node, context, record);
     }
