@@ -17,6 +17,8 @@ typedef struct OrrEraCommands {
     void (*emit)(OrrNode *node, const OrrCommandContext *context, OrrRecord *record);
     /* The command has run, and its reply begins at `at`. */
     void (*finish)(OrrNode *node, OrrCommandContext *context, size_t at);
+    /* True if other members may have keys that this one has evicted. */
+    bool (*has_evicted)(const OrrNode *node);
 } OrrEraCommands;
 
 #endif

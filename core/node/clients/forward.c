@@ -447,7 +447,8 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
     move.flags = (uint8_t)(ORR_FORWARD_TIMED | (part->asking ? ORR_FORWARD_ASKING : 0u) |
                            (part->all ? ORR_FORWARD_ALL : 0u) |
                            (forward->may_defer ? ORR_FORWARD_MAY_DEFER : 0u) |
-                           (forward->asked != NULL ? ORR_FORWARD_ONLY_FIELDS : 0u));
+                           (forward->asked != NULL ? ORR_FORWARD_ONLY_FIELDS : 0u) |
+                           (orr_forward_prepares_write(forward) ? ORR_FORWARD_FOR_WRITE : 0u));
     move.verdict = (uint8_t)protocol;
     if (owner != NULL) {
         part->asked_of = owner->id;
@@ -572,15 +573,15 @@ note_writes(const OrrNode *node, const OrrForward *forward)
 static bool
 finish(OrrNode *node, OrrForward *forward)
 {
+    if (forward->asks_members) {
+        orr_expiry_members_told(forward);
+    }
     if (forward->asked != NULL) {
         orr_expiry_answered(node, forward);
         return true;
     }
     orr_reply_clear(node->reply);
     orr_reply_set_protocol(node->reply, forward->protocol);
-    if (forward->asks_members) {
-        orr_expiry_members_told(forward);
-    }
     if (forward->then == NULL) {
         note_writes(node, forward);
         merge(forward, node->reply);

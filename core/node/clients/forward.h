@@ -47,6 +47,10 @@ enum {
     ORR_FORWARD_MAY_DEFER = ORR_FORWARD_MERGES,
     /* FORWARDED, after a change of an expiry: the sender has a string of that name. */
     ORR_FORWARD_HAS_STRING = 1u << 7,
+    /* FORWARD: a write depends on this read. A member that has evicted keys answers with
+       ORR_FORWARD_MERGES, and the others in its shard are asked, too. Releases before 0.4.0
+       ignore this. */
+    ORR_FORWARD_FOR_WRITE = ORR_FORWARD_HAS_STRING,
 };
 
 /* How the answers of the parts become one. */
@@ -103,6 +107,16 @@ typedef struct OrrForward {
     uint16_t slot;             /* of its keys */
     OrrAsked *asked;           /* no client's, but this node's own: forward_expiry.c; or NULL */
 } OrrForward;
+
+/* COPY, RESTORE and RENAME first ask in these groups whether their keys exist. */
+enum { ORR_PARTS_OF_SOURCE = 1, ORR_PARTS_OF_TARGET = 2 };
+
+/* True while the parts only read, and a write will follow from their answers. */
+static inline bool
+orr_forward_prepares_write(const OrrForward *forward)
+{
+    return forward->asked != NULL || forward->then != NULL;
+}
 
 /* forward.c */
 /* Nobody's yet, and without parts. */
@@ -186,7 +200,8 @@ void orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes ke
 uint8_t orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key);
 /* All parts are answered. True if the command now goes to other members of the shards, too. */
 bool orr_expiry_tell_members(const OrrNode *node, OrrForward *forward);
-/* The members have answered. If none has fields, those that are out of reach do not count. */
+/* The members have answered. Those that are out of reach count only for a write to a hash that
+ * has fields. */
 void orr_expiry_members_told(OrrForward *forward);
 /* Shortens the patience of a question once a shard has named an expiry. */
 void orr_expiry_hurry(const OrrNode *node, OrrForward *forward);

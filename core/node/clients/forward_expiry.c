@@ -342,7 +342,8 @@ add_mates(const OrrNode *node, OrrForward *forward, const OrrForwardPart *answer
     for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
          mate = mate->next_mate) {
         if (mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
-            !orr_id_equal(&mate->id, &answered->asked_of)) {
+            !orr_id_equal(&mate->id, &answered->asked_of) &&
+            (!orr_forward_prepares_write(forward) || orr_member_answers(mate))) {
             OrrForwardPart *part = orr_forward_add_words(forward, words, answered->group);
 
             part->all = true;
@@ -379,6 +380,12 @@ has_flag(const OrrForward *forward, unsigned flag)
     return (flags & flag) != 0;
 }
 
+static bool
+has_failed(const OrrForwardPart *part)
+{
+    return part->answer->len == 0 || part->answer->data[0] == '-';
+}
+
 void
 orr_expiry_members_told(OrrForward *forward)
 {
@@ -386,7 +393,8 @@ orr_expiry_members_told(OrrForward *forward)
          i-- > 0;) {
         const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
 
-        if (!orr_id_is_none(&part->member) && part->flags == 0) {
+        if (!orr_id_is_none(&part->member) &&
+            (orr_forward_prepares_write(forward) ? has_failed(part) : part->flags == 0)) {
             g_ptr_array_remove_index(forward->parts, i);
         }
     }
@@ -397,9 +405,7 @@ static bool
 end_probes(OrrForward *forward)
 {
     for (guint i = 0; i < forward->parts->len; i++) {
-        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
-
-        if (part->answer->len == 0 || part->answer->data[0] == '-') {
+        if (has_failed(g_ptr_array_index(forward->parts, i))) {
             return false;
         }
     }
@@ -468,7 +474,7 @@ orr_expiry_tell_members(const OrrNode *node, OrrForward *forward)
     }
     if (!forward->asks_members && (has_flag(forward, ORR_FORWARD_HAS_FIELDS) ||
                                    !has_flag(forward, ORR_FORWARD_HAS_STRING))) {
-        ask_members(node, forward, 0, NULL);
+        ask_members(node, forward, forward->then != NULL ? ORR_PARTS_OF_TARGET : 0, NULL);
     }
     return forward->parts->len > count;
 }

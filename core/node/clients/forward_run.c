@@ -2,6 +2,7 @@
 #include "node/clients/forward.h"
 
 #include "node/clients/client.h"
+#include "node/clients/era_commands.h"
 #include "node/clients/notify.h"
 #include "node/clients/tap.h"
 #include "node/moves/keys/move.h"
@@ -173,6 +174,10 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
     } else {
         orr_expiry_on_command(node, item->command, item->args[1]);
         head.flags = orr_expiry_flags(node, item->command, item->args[1]);
+        if ((flags & ORR_FORWARD_FOR_WRITE) != 0 && node->era.kind->commands != NULL &&
+            node->era.kind->commands->has_evicted(node)) {
+            head.flags |= ORR_FORWARD_MERGES;
+        }
         if ((flags & ORR_FORWARD_MAY_DEFER) != 0 &&
             (head.flags & ORR_FORWARD_HAS_FIELDS) != 0) {
             orr_reply_integer(node->reply, 0);

@@ -18,8 +18,6 @@
 #define GOSSIP_TIME                                                                            \
     (2 * ORR_NS_PER_MS) /* until this node has heard of a hand-over, as a rule */
 
-enum { SOURCE = 1, TARGET = 2 }; /* groups of the questions */
-
 static bool
 renames(const OrrCommand *command)
 {
@@ -56,11 +54,11 @@ orr_whole_plan(const OrrNode *node, OrrForward *forward, const OrrCommandContext
     forward->command = context->command;
     forward->slot = context->slot;
     if (copies) {
-        orr_forward_add_shards(node, forward, question, 2, SOURCE);
+        orr_forward_add_shards(node, forward, question, 2, ORR_PARTS_OF_SOURCE);
     }
     question[1] = context->args[copies ? 2 : 1];
     if (!overwrites) {
-        orr_forward_add_shards(node, forward, question, 2, TARGET);
+        orr_forward_add_shards(node, forward, question, 2, ORR_PARTS_OF_TARGET);
     } else if (!copies) {
         orr_whole_go_on(node, forward); /* nothing is to be asked */
     }
@@ -76,6 +74,7 @@ orr_whole_go_on(const OrrNode *node, OrrForward *forward)
         orr_forward_add_shards_of(node, forward, forward->then, 0);
     }
     g_clear_pointer(&forward->then, g_bytes_unref);
+    forward->asks_members = false;
     forward->until = orr_forward_patience(node);
 }
 
@@ -93,11 +92,12 @@ orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
         }
         there[part->group] |= part->answer->data[1] != '0';
     }
-    if (renames(forward->command) && !there[SOURCE]) {
+    if (renames(forward->command) && !there[ORR_PARTS_OF_SOURCE]) {
         orr_reply_error(reply, ORR_ERROR_NO_KEY);
-    } else if (forward->command->last_key == 2 && (!there[SOURCE] || there[TARGET])) {
+    } else if (forward->command->last_key == 2 &&
+               (!there[ORR_PARTS_OF_SOURCE] || there[ORR_PARTS_OF_TARGET])) {
         orr_reply_integer(reply, 0);
-    } else if (there[TARGET]) {
+    } else if (there[ORR_PARTS_OF_TARGET]) {
         orr_reply_error(reply, "BUSYKEY Target key name already exists.");
     }
     return orr_reply_size(reply) > 0;

@@ -310,6 +310,12 @@ orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp)
     return orr_marks_have(node->lww.machine->seen, stamp);
 }
 
+static bool
+has_evicted(const OrrNode *node)
+{
+    return orr_node_lww(node) != NULL && orr_lww_has_evicted(node->lww.machine);
+}
+
 static const OrrEraCommands COMMANDS = {
     .prefetch = orr_client_lww_prefetch,
     .admits = orr_client_lww_admits,
@@ -317,6 +323,7 @@ static const OrrEraCommands COMMANDS = {
     .begin = orr_client_lww_begin,
     .emit = orr_client_lww_emit,
     .finish = orr_client_lww_finish,
+    .has_evicted = has_evicted,
 };
 
 const OrrEraKind orr_era_lww = {
