@@ -178,7 +178,7 @@ end_field(OrrLww *self, const Item *field, void *context)
     /* A removal that followed the field's expiry would also take a concurrent HSET before it.
      */
     if (!lww_has_value(&rest) && orr_lww_is_set(&rest.expiry.stamp)) {
-        orr_lww_remove_write(self, field);
+        orr_lww_remove_write(self, field, NULL);
     } else {
         orr_lww_keep_only(self, field, &rest,
                           lww_has_value(&rest) ? orr_versioned_expire_ms(&rest) : 0);
@@ -345,8 +345,14 @@ orr_lww_end_merged_life(OrrLww *self, const OrrLwwName *name, Mark end)
     Item item = orr_lww_read(self, name);
     OrrVersioned rest = item.value;
 
-    if (cut(self, &rest, (Ends){end, end, false})) {
-        orr_lww_keep_only(self, &item, &rest, orr_versioned_expire_ms(&rest));
+    if (!cut(self, &rest, (Ends){end, end, false})) {
+        return;
+    }
+    /* A removal that followed the new expiry would also take a concurrent SET before that. */
+    if (rest.write.kind != item.value.write.kind) {
+        orr_lww_remove_write(self, &item, &rest);
+    } else {
+        orr_lww_pass_on(self, &item, &rest);
     }
 }
 

@@ -494,9 +494,9 @@ void orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest,
 /* Does the same for a `rest` without a string, whether or not a purge covers the item. */
 void orr_lww_keep_shares(OrrLww *self, const Item *item, const OrrVersioned *rest,
                          int64_t expire_ms);
-/* Removes the write and the increments of an item. Its later expiry stays, so that the
- * removal does not win over writes between the two. */
-void orr_lww_remove_write(OrrLww *self, const Item *item);
+/* Removes the write of an item, and the increments that do not count in `rest`; with NULL all.
+ * Its later expiry stays, so that the removal does not win over writes between the two. */
+void orr_lww_remove_write(OrrLww *self, const Item *item, const OrrVersioned *rest);
 /* An operation that stores `value`, which differs only in the increments that are replaced. */
 void orr_lww_pass_on(OrrLww *self, const Item *item, const OrrVersioned *value);
 /* The mark of the first operation of a share, or an earlier one. */

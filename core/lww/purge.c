@@ -93,7 +93,7 @@ orr_lww_remove_if_purged(OrrLww *self, const Item *item)
     }
     if (orr_lww_is_set(&item->value.expiry.stamp) &&
         !lww_is_expired(&item->value, self->now.wall_ms)) {
-        orr_lww_remove_write(self, item);
+        orr_lww_remove_write(self, item, NULL);
     } else {
         OrrVersioned rest = orr_lww_after(self, &item->value, UINT64_MAX);
         int64_t number;

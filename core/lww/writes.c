@@ -79,8 +79,18 @@ orr_lww_remove(OrrLww *self, const Item *item, void *context)
            &value);
 }
 
+/* This copies the shares of `rest`, whose buffer show.c uses, too. */
+static OrrStatus
+replace_shares(OrrLww *self, const OrrVersioned *rest, OrrVersioned *value)
+{
+    value->share_count = 0;
+    return orr_merge(self->merger, value,
+                     &(OrrVersioned){.shares = rest->shares, .share_count = rest->share_count},
+                     value);
+}
+
 void
-orr_lww_remove_write(OrrLww *self, const Item *item)
+orr_lww_remove_write(OrrLww *self, const Item *item, const OrrVersioned *rest)
 {
     OrrStamp stamp = next_stamp(self);
     OrrVersioned plain = item->value;
@@ -90,6 +100,9 @@ orr_lww_remove_write(OrrLww *self, const Item *item)
     plain.expiry = (OrrNewExpiry){0};
     status = orr_merge_remove(self->merger, &plain, &stamp, &value);
     value.expiry = item->value.expiry;
+    if (status == ORR_OK && rest != NULL) {
+        status = replace_shares(self, rest, &value);
+    }
     commit(self, status, &stamp, item, &value);
 }
 
@@ -125,11 +138,8 @@ orr_lww_keep_shares(OrrLww *self, const Item *item, const OrrVersioned *rest, in
 
     status = orr_merge_remove(self->merger, &item->value, &stamp, &value);
     value.write.expire_ms = expire_ms;
-    if (status == ORR_OK) { /* this copies the shares, whose buffer show.c uses, too */
-        value.share_count = 0;
-        status = orr_merge(
-            self->merger, &value,
-            &(OrrVersioned){.shares = rest->shares, .share_count = rest->share_count}, &value);
+    if (status == ORR_OK) {
+        status = replace_shares(self, rest, &value);
     }
     if (status == ORR_OK && lww_is_expired(&item->value, self->now.wall_ms)) {
         orr_lww_end_evicted_fields(self, item, &value);

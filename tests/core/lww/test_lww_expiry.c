@@ -616,7 +616,42 @@ test_a_late_reply_brings_no_expired_sum_back(void)
     rig_clear(&rig);
 }
 
+/* A member that lags renews an old string, and then gets a later one that has expired. It ends
+ * that life, and leaves the SET that has followed it. */
+static void
+test_the_end_of_a_late_life_spares_a_later_set(void)
+{
+    Rig rig;
+
+    begin(&rig, 2, BY_BACKLOG, 1);
+    rig_set(&rig, 0, "k", "first");
+    rig_run(&rig, 2 * S);
+    T_EQ(orr_lww_evict(rig.members[0].lww, orr_bytes_of_string("other")), ORR_OK);
+    rig_run(&rig, 2 * S);
+    rig_cut(&rig, 1, true);
+    rig_set(&rig, 0, "k", "expired");
+    rig_expire(&rig, 0, "k", 100);
+    OrrBytes exported = orr_lww_export(rig.members[0].lww, orr_bytes_of_string("k"));
+    g_autofree uint8_t *reply = g_memdup2(exported.data, exported.size);
+
+    rig_run(&rig, 500 * MS);
+    rig_set(&rig, 0, "k", "last");
+    rig_run(&rig, 500 * MS);
+    rig_expire(&rig, 1, "k", 60000);
+    T_EQ(orr_lww_absorb(rig.members[1].lww, rig_now(&rig.members[1]), NULL,
+                        orr_bytes(reply, exported.size)),
+         ORR_OK);
+    rig_cut(&rig, 1, false);
+    rig_run(&rig, 5 * S);
+
+    for (unsigned at = 0; at < rig.count; at++) {
+        T_STR_EQ(rig_get(&rig, at, "k"), "last");
+    }
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_the_end_of_a_late_life_spares_a_later_set),
     TEST(test_a_late_reply_brings_no_expired_sum_back),
     TEST(test_evicted_fields_do_not_outlive_their_expiry),
     TEST(test_a_deadline_leaves_later_writes),
