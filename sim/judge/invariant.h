@@ -72,21 +72,21 @@ void sim_invariants_look(SimInvariants *invariants, OrrTime now, uint32_t node,
 void sim_invariants_step(SimInvariants *invariants, OrrTime now, uint32_t node);
 /* The node's Raft machine, after every step. */
 struct OrrRaftTap;
-void sim_invariants_look_at_raft(SimInvariants *invariants, OrrTime now, uint32_t node,
+void sim_invariants_look_at_raft(SimInvariants *self, OrrTime now, uint32_t node,
                                  const struct OrrRaftTap *tap);
 /* After a step that moved nothing but the lease of a node that serves; cheap. */
 void sim_invariants_renew(SimInvariants *invariants, uint32_t node, OrrTime lease_end_ns);
 /* A decision of the node. */
-void sim_invariants_trace(SimInvariants *invariants, OrrTime now, uint32_t node,
+void sim_invariants_trace(SimInvariants *self, OrrTime now, uint32_t node,
                           const OrrTrace *trace);
 /* The process is gone or given no processor: it serves nothing. */
 void sim_invariants_gone(SimInvariants *invariants, OrrTime now, uint32_t node);
 /* Its disk was emptied: what it promised is unknown to it,
  * so nothing is compared with before. */
-void sim_invariants_wiped(SimInvariants *invariants, uint32_t node);
+void sim_invariants_wiped(SimInvariants *self, uint32_t node);
 /* Its disk did not take all of its state: epochs that it heard of, and a vote that it never
  * told, may be gone after this; not its life. */
-void sim_invariants_unstored(SimInvariants *invariants, uint32_t node);
+void sim_invariants_unstored(SimInvariants *self, uint32_t node);
 /* Closes what is still going on; for the end of a run. */
 void sim_invariants_finish(SimInvariants *invariants, OrrTime now);
 
