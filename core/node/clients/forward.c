@@ -170,7 +170,8 @@ make_absolute(const OrrNode *node, const OrrCommandContext *context, OrrBytes *w
         !orr_parse_integer(words[2], &time) || ABS(time / 2) > EXPIRE_SIMPLE_MAX) {
         return false; /* what is wrong with it is said by whoever runs it */
     }
-    time = orr_node_wall_ms(node) + time * (seconds ? 1000 : 1);
+    /* A node with a slower clock must delete the key, too, or it would take a later write. */
+    time = time <= 0 ? 1 : orr_node_wall_ms(node) + time * (seconds ? 1000 : 1);
     words[0] = orr_bytes_of_string("pexpireat");
     words[2] = orr_bytes(number, orr_format_integer(time, number));
     return true;
