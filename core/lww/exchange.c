@@ -3,6 +3,9 @@
 
 #include <orrery/slots.h>
 
+#define SIBLING_SIZE_MAX (64u << 10) /* bytes of a field that nobody has asked for */
+#define SIBLING_BATCH 16u
+
 static OrrBytes
 begin_result(OrrLww *self, const Marks *marks)
 {
@@ -182,6 +185,31 @@ orr_lww_export(OrrLww *lww, OrrBytes key)
     return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
 }
 
+static void
+put_sibling(OrrLww *self, const Item *field, void *is_sent)
+{
+    if (!*(bool *)is_sent && field->value.write.bytes.size <= SIBLING_SIZE_MAX &&
+        orr_lww_is_live(self, &field->value, self->now.wall_ms) &&
+        !orr_lww_is_purged(self, &field->name, &field->value)) {
+        orr_lww_put_item(self, field, self->result);
+        *(bool *)is_sent = true;
+    }
+}
+
+/* A member that has an expiry and no field begins a new life with its next write, which
+ * replaces the evicted fields. So it gets one of these, too. */
+static void
+export_sibling(OrrLww *self, const OrrLwwName *name)
+{
+    bool is_sent = false;
+    uint64_t cursor = 0;
+
+    do {
+        cursor =
+            orr_lww_walk_some_fields(self, name, cursor, SIBLING_BATCH, put_sibling, &is_sent);
+    } while (cursor != 0 && !is_sent);
+}
+
 OrrBytes
 orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
 {
@@ -196,6 +224,10 @@ orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
         if (items[i].digest != 0) {
             orr_lww_put_item(lww, &items[i], lww->result);
         }
+    }
+    if (orr_versioned_expire_ms(&items[0].value) > lww->now.wall_ms &&
+        !orr_lww_is_live(lww, &items[1].value, lww->now.wall_ms)) {
+        export_sibling(lww, &name);
     }
     return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
 }

@@ -216,7 +216,8 @@ ORR_API OrrStatus orr_lww_covers(OrrLww *lww, OrrBytes token);
 ORR_API OrrBytes orr_lww_token_join(OrrLww *lww, OrrBytes a, OrrBytes b);
 
 /* All items of a key, or one field and the expiry of its hash, for orr_lww_absorb() of another
- * member. Empty for the few seconds in which this member is about to replace wrong stamps. */
+ * member. For a missing field of a hash that expires, another field of its slot may come along.
+ * Empty for the few seconds in which this member is about to replace wrong stamps. */
 ORR_API OrrBytes orr_lww_export(OrrLww *lww, OrrBytes key);
 ORR_API OrrBytes orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field);
 /* Merges an export, however old: it brings back nothing that was deleted meanwhile. `from` is
