@@ -40,6 +40,8 @@ orr_lww_correct_clock(OrrLww *self)
         }
         if (ABS(ahead_ms) <= self->clock.ahead_max_ms / 2 + peer->clock_error_ms) {
             ahead_ms = 0;
+        } else { /* A heartbeat that has waited, as during a pause, must not add its delay. */
+            ahead_ms += ahead_ms < 0 ? peer->clock_error_ms : -peer->clock_error_ms;
         }
         for (count++; at > 0 && sorted[at - 1] > ahead_ms; at--) {
             sorted[at] = sorted[at - 1];
