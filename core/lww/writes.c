@@ -337,13 +337,12 @@ may_overtake(const OrrLww *self, const OrrVersioned *head)
     return true;
 }
 
-/* A member that has evicted a part of a spread hash shows a new field at once, so the expiry
- * must travel with that field. */
+/* A member that has evicted the hash may have dropped its expiry, and its question for that can
+ * be lost. So the expiry travels with each new field. */
 static bool
 may_lack_expiry(const OrrLww *self, const OrrVersioned *head)
 {
-    if (self->config.hash_slot_by != ORR_HASH_SLOT_BY_FIELD ||
-        orr_versioned_expire_ms(head) == 0) {
+    if (orr_versioned_expire_ms(head) == 0) {
         return false;
     }
     for (guint i = 0; i < self->peers->len; i++) {
