@@ -231,6 +231,18 @@ sim_model_has_mate_of_older_era(const ModelHost *host)
     return false;
 }
 
+void
+sim_model_return_to_older_era(const ModelHost *primary)
+{
+    for (uint32_t i = 0; i < primary->model->world->host_count; i++) {
+        ModelHost *mate = &primary->model->hosts[i];
+
+        mate->has_led_behind |= mate->shard == primary->shard && !mate->is_forgotten &&
+                                sim_model_is_left_behind(mate);
+    }
+    sim_model_ignore_keys(primary);
+}
+
 /* A member that was left behind has taken over with its writes. Or a target has returned, and
  * serves old ASKs until it hears that the source has closed the slot. */
 bool

@@ -484,7 +484,7 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
     }
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         sim_model_has_mate_of_older_era(host)) {
-        sim_model_ignore_keys(host);
+        sim_model_return_to_older_era(host);
     }
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         shard->leader != host->host->index) {
