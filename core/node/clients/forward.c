@@ -359,7 +359,7 @@ fail_part(OrrForwardPart *part)
     g_byte_array_set_size(part->answer, 0);
     g_byte_array_append(part->answer, (const guint8 *)text, (guint)strlen(text));
     part->done = true;
-    part->slots = 0;
+    part->slots = part->owned = 0;
     part->has_moved = false;
 }
 

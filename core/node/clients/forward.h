@@ -82,6 +82,7 @@ typedef struct OrrForwardPart {
     OrrAddress to; /* whom it was asked of, or is to be with ASKING */
     OrrTime again_at;
     uint64_t slots; /* a digest of the slots of the node that has answered; or 0 */
+    uint32_t owned; /* That node knows an owner for this many slots. */
     bool has_moved; /* a part of the key has come to that node or left it, during this round */
     bool is_repeated; /* a later part asks the same */
 } OrrForwardPart;
@@ -172,12 +173,14 @@ bool orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item);
 
 /* Tells in the head of an answer what has moved here: `version` is a digest of the shard's
  * slots, and `index` the nanoseconds, plus one, since a part of the key has come or left; or 0.
+ * `slot` is the number of slots with an owner, minus one. Releases before 0.4.0 send 0 there.
  */
 void orr_whole_tell_moves(const OrrNode *node, const OrrPipelined *item, OrrMove *answer);
 void orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrForwardPart *part,
                           const OrrMove *answer);
 /* All parts are answered. False if slots or keys were handed over between two answers, so that
- * some counted twice or not at all: the shards concerned are then asked again. */
+ * some counted twice or not at all, or if this node has yet to learn of a shard. The shards
+ * concerned are then asked again. */
 bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
 /* The merge needs the parts of each group side by side. */
 void orr_whole_sort_parts(OrrForward *forward);

@@ -222,7 +222,6 @@ orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrE
     }
     list = orr_node_promised(node, NULL, 0, out);
     piece.number = move->number;
-    piece.slot = move->slot;
     do {
         piece.body =
             orr_bytes(answer->data + at, MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE));

@@ -103,7 +103,13 @@ orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
     return orr_reply_size(reply) > 0;
 }
 
-/* Slots that move meanwhile */
+/* Slots that move meanwhile, or whose owner this node does not know */
+
+static uint32_t
+count_owned(const OrrNode *node)
+{
+    return ORR_SLOT_COUNT - orr_slotmap_uncovered(node->context.slotmap);
+}
 
 void
 orr_whole_tell_moves(const OrrNode *node, const OrrPipelined *item, OrrMove *answer)
@@ -111,11 +117,9 @@ orr_whole_tell_moves(const OrrNode *node, const OrrPipelined *item, OrrMove *ans
     OrrTime moved_at = orr_node_key_moved_at(node, item->args[1]);
     bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
 
-    if (node->transit.ranges != NULL || orr_node_moves_wait(node)) {
-        answer->version =
-            orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id) |
-            1u;
-    }
+    answer->version =
+        orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id) | 1u;
+    answer->slot = (uint16_t)(MAX(count_owned(node), 1) - 1);
     answer->index = moved_at != 0 ? (uint64_t)(node->now.mono_ns - moved_at) + 1 : 0;
     answer->flags |= orr_node_fills_new_shard(node, writes) ? ORR_FORWARD_NEW_SHARD : 0u;
 }
@@ -125,6 +129,7 @@ orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrForwardP
                      const OrrMove *answer)
 {
     part->slots = answer->version;
+    part->owned = answer->slot + 1u;
     part->has_moved = answer->index != 0 &&
                       answer->index - 1 <= (uint64_t)(node->now.mono_ns - forward->round_at);
     part->flags = answer->flags;
@@ -138,7 +143,8 @@ ask_again(const OrrNode *node, OrrForward *forward, const OrrForwardPart *like,
 
     part->all = true;
     part->shard = *shard;
-    part->again_at = node->now.mono_ns + GOSSIP_TIME;
+    part->again_at =
+        node->now.mono_ns + MAX(GOSSIP_TIME, (node->now.mono_ns - forward->round_at) / 2);
 }
 
 static gboolean
@@ -215,8 +221,9 @@ orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
             continue;
         }
         moved |= part->slots != 0;
-        if (has_moved || (part->slots != 0 &&
-                          part->slots != (orr_slotmap_shard_digest(map, &part->shard) | 1u))) {
+        if (has_moved || part->owned > count_owned(node) ||
+            (part->slots != 0 &&
+             part->slots != (orr_slotmap_shard_digest(map, &part->shard) | 1u))) {
             covered = false;
             part->is_repeated = true;
             ask_again(node, forward, part, &part->shard);
