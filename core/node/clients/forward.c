@@ -8,8 +8,6 @@
 #include "node/clients/transaction.h"
 #include "node/moves/keys/move.h"
 
-#define EXPIRE_SIMPLE_MAX (INT64_C(1) << 50) /* far from where a sum could overflow */
-
 static void
 free_part(gpointer data)
 {
@@ -157,26 +155,6 @@ add_fields(OrrForward *forward, const OrrCommandContext *context)
     }
 }
 
-/* EXPIRE and PEXPIRE count from now: "now" is to be the same on all nodes. True if `words` say
- * the same as PEXPIREAT; `number` has room for the time. */
-static bool
-make_absolute(const OrrNode *node, const OrrCommandContext *context, OrrBytes *words,
-              char *number)
-{
-    bool seconds = strcmp(context->command->name, "expire") == 0;
-    int64_t time;
-
-    if ((!seconds && strcmp(context->command->name, "pexpire") != 0) ||
-        !orr_parse_integer(words[2], &time) || ABS(time / 2) > EXPIRE_SIMPLE_MAX) {
-        return false; /* what is wrong with it is said by whoever runs it */
-    }
-    /* A node with a slower clock must delete the key, too, or it would take a later write. */
-    time = time <= 0 ? 1 : orr_node_wall_ms(node) + time * (seconds ? 1000 : 1);
-    words[0] = orr_bytes_of_string("pexpireat");
-    words[2] = orr_bytes(number, orr_format_integer(time, number));
-    return true;
-}
-
 /* EXPIRE, PERSIST, TTL, ... */
 static void
 add_key(const OrrNode *node, OrrForward *forward, const OrrCommandContext *context)
@@ -185,7 +163,7 @@ add_key(const OrrNode *node, OrrForward *forward, const OrrCommandContext *conte
     char number[ORR_INTEGER_TEXT_SIZE];
 
     memcpy(words, context->args, context->arg_count * sizeof words[0]);
-    (void)make_absolute(node, context, words, number);
+    orr_expiry_make_absolute(node, context->command, words, number);
     orr_forward_add_shards(node, forward, words, context->arg_count, 0);
 }
 
@@ -390,7 +368,7 @@ follow_ask(const OrrNode *node, OrrForwardPart *part)
 
 /* The answer is whole: is it one, or is somebody else to be asked? */
 static void
-judge_answer(const OrrNode *node, OrrForwardPart *part)
+judge_answer(const OrrNode *node, const OrrForward *forward, OrrForwardPart *part)
 {
     bool again = says(part, "-MOVED") || says(part, "-TRYAGAIN") ||
                  says(part, "-CLUSTERDOWN") || says(part, "-LOADING");
@@ -401,7 +379,7 @@ judge_answer(const OrrNode *node, OrrForwardPart *part)
         part->done = true;
         return;
     }
-    part->again_at = part->asking ? node->now.mono_ns : node->now.mono_ns + ORR_FORWARD_AGAIN;
+    part->again_at = node->now.mono_ns + (part->asking ? 0 : orr_forward_pause(node, forward));
     g_byte_array_set_size(part->answer, 0);
 }
 
@@ -462,7 +440,7 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
         move = orr_forward_run(node, &move, part->answer);
         forward->wrote_here |= forward->writes && !says(part, "-");
         orr_whole_hear_moves(node, forward, part, &move);
-        judge_answer(node, part);
+        judge_answer(node, forward, part);
         return;
     }
     part->again_at = node->now.mono_ns + ORR_FORWARD_AGAIN;
@@ -509,7 +487,7 @@ orr_forward_on_answer(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEf
     g_byte_array_append(part->answer, move->body.data, (guint)move->body.size);
     if ((move->flags & ORR_FORWARD_LAST) != 0) {
         orr_whole_hear_moves(node, forward, part, move);
-        judge_answer(node, part);
+        judge_answer(node, forward, part);
     }
 }
 

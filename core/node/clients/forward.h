@@ -23,6 +23,7 @@
 #define ORR_FORWARD_PARTS_MAX 4096u
 #define ORR_FORWARD_PATIENCE (5 * ORR_NS_PER_S)
 #define ORR_FORWARD_AGAIN (20 * ORR_NS_PER_MS)
+#define ORR_FORWARD_AGAIN_MIN (100 * ORR_NS_PER_US)
 #define ORR_FORWARD_PIECE (512u << 10) /* bytes of an answer in one frame */
 
 enum {
@@ -119,6 +120,14 @@ orr_forward_prepares_write(const OrrForward *forward)
     return forward->asked != NULL || forward->then != NULL;
 }
 
+/* The pause before a part is sent again grows with the age of the request. */
+static inline OrrTime
+orr_forward_pause(const OrrNode *node, const OrrForward *forward)
+{
+    return CLAMP((node->now.mono_ns - forward->round_at) / 2, ORR_FORWARD_AGAIN_MIN,
+                 ORR_FORWARD_AGAIN);
+}
+
 /* forward.c */
 /* Nobody's yet, and without parts. */
 OrrForward *orr_forward_new(const OrrNode *node, OrrMergeKind merge);
@@ -199,6 +208,10 @@ void orr_expiry_note_first(OrrNode *node, const OrrRecord *record);
 void orr_expiry_ask(OrrNode *node, const OrrRecord *record);
 /* A command on the whole hash runs here, so an answer that is under way may be out of date. */
 void orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key);
+/* Turns the words of EXPIRE and its variants into those of PEXPIREAT, so that all nodes get the
+ * same deadline. `number` has room for the time. Other commands stay as they are. */
+void orr_expiry_make_absolute(const OrrNode *node, const OrrCommand *command, OrrBytes *words,
+                              char *number);
 /* The flags for the head of the answer to a command on the whole key. */
 uint8_t orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key);
 /* All parts are answered. True if the command now goes to other members of the shards, too. */

@@ -23,6 +23,7 @@
 #include "base/xxh3.h"
 #include "node/clients/command_util.h"
 
+#define EXPIRE_SIMPLE_MAX (INT64_C(1) << 50) /* far from where a sum could overflow */
 #define AT_ONCE 64u
 #define WAITING_MAX 65536u /* names; of more, nobody is asked */
 #define TRIES_MAX 10u
@@ -293,6 +294,25 @@ orr_expiry_answered(OrrNode *node, OrrForward *forward)
         free_asked(asked);
     }
     begin_some(node);
+}
+
+void
+orr_expiry_make_absolute(const OrrNode *node, const OrrCommand *command, OrrBytes *words,
+                         char *number)
+{
+    static const char *const NAMES[] = {"expire", "pexpire", "expireat", "pexpireat", NULL};
+    int64_t now_ms = orr_node_wall_ms(node);
+    int64_t time;
+
+    if (!g_strv_contains(NAMES, command->name) || !orr_parse_integer(words[2], &time) ||
+        ABS(time / 2) > EXPIRE_SIMPLE_MAX) {
+        return; /* The nodes that run the command report the error. */
+    }
+    time *= command->name[0] == 'p' ? 1 : 1000;
+    time += g_str_has_suffix(command->name, "at") ? 0 : now_ms;
+    words[0] = orr_bytes_of_string("pexpireat");
+    /* A node with a slower clock must delete the key, too, or it would take a later write. */
+    words[2] = orr_bytes(number, orr_format_integer(time <= now_ms ? 1 : time, number));
 }
 
 static bool

@@ -143,8 +143,7 @@ ask_again(const OrrNode *node, OrrForward *forward, const OrrForwardPart *like,
 
     part->all = true;
     part->shard = *shard;
-    part->again_at =
-        node->now.mono_ns + MAX(GOSSIP_TIME, (node->now.mono_ns - forward->round_at) / 2);
+    part->again_at = node->now.mono_ns + MAX(GOSSIP_TIME, orr_forward_pause(node, forward));
 }
 
 static gboolean
