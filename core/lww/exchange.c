@@ -3,7 +3,8 @@
 
 #include <orrery/slots.h>
 
-#define SIBLING_SIZE_MAX (64u << 10) /* bytes of a field that nobody has asked for */
+#define SIBLING_SIZE_MAX                                                                       \
+    (64u << 10) /* A larger field is sent unasked only if there is no other. */
 #define SIBLING_BATCH 16u
 
 static OrrBytes
@@ -158,6 +159,21 @@ orr_lww_remove_seen(OrrLww *lww, OrrNow now, OrrBytes seen)
     return ORR_OK;
 }
 
+OrrStatus
+orr_lww_remove_old_parts(OrrLww *lww, OrrNow now, OrrBytes seen, OrrKeyspaceCursor *cursor)
+{
+    g_autoptr(GByteArray) names = g_byte_array_new();
+    g_autoptr(GArray) marks = orr_marks_new();
+
+    if (!read_token(seen, marks)) {
+        return ORR_MALFORMED;
+    }
+    lww->now = now;
+    orr_lww_walk(lww, cursor, lww->batch_size, orr_lww_list_valued, names);
+    orr_lww_each(lww, names, orr_lww_remove_old_part, marks);
+    return ORR_OK;
+}
+
 /* Deleting the keys of slots that have moved */
 
 OrrStatus
@@ -185,29 +201,37 @@ orr_lww_export(OrrLww *lww, OrrBytes key)
     return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
 }
 
+typedef struct Sibling {
+    size_t size_max;
+    bool is_sent;
+} Sibling;
+
 static void
-put_sibling(OrrLww *self, const Item *field, void *is_sent)
+put_sibling(OrrLww *self, const Item *field, void *context)
 {
-    if (!*(bool *)is_sent && field->value.write.bytes.size <= SIBLING_SIZE_MAX &&
+    Sibling *sibling = context;
+
+    if (!sibling->is_sent && field->value.write.bytes.size <= sibling->size_max &&
         orr_lww_is_live(self, &field->value, self->now.wall_ms) &&
         !orr_lww_is_purged(self, &field->name, &field->value)) {
         orr_lww_put_item(self, field, self->result);
-        *(bool *)is_sent = true;
+        sibling->is_sent = true;
     }
 }
 
 /* A member that has an expiry and no field begins a new life with its next write, which
  * replaces the evicted fields. So it gets one of these, too. */
-static void
-export_sibling(OrrLww *self, const OrrLwwName *name)
+static bool
+export_sibling(OrrLww *self, const OrrLwwName *name, size_t size_max)
 {
-    bool is_sent = false;
+    Sibling sibling = {.size_max = size_max};
     uint64_t cursor = 0;
 
     do {
         cursor =
-            orr_lww_walk_some_fields(self, name, cursor, SIBLING_BATCH, put_sibling, &is_sent);
-    } while (cursor != 0 && !is_sent);
+            orr_lww_walk_some_fields(self, name, cursor, SIBLING_BATCH, put_sibling, &sibling);
+    } while (cursor != 0 && !sibling.is_sent);
+    return sibling.is_sent;
 }
 
 OrrBytes
@@ -226,8 +250,9 @@ orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
         }
     }
     if (orr_versioned_expire_ms(&items[0].value) > lww->now.wall_ms &&
-        !orr_lww_is_live(lww, &items[1].value, lww->now.wall_ms)) {
-        export_sibling(lww, &name);
+        !orr_lww_is_live(lww, &items[1].value, lww->now.wall_ms) &&
+        !export_sibling(lww, &name, SIBLING_SIZE_MAX)) {
+        (void)export_sibling(lww, &name, SIZE_MAX);
     }
     return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
 }

@@ -169,6 +169,12 @@ void orr_lww_purge_now(OrrLww *lww, OrrBytes key, const OrrBytes *field);
 OrrStatus orr_lww_remove_some(OrrLww *lww, OrrNow now, OrrBytes token,
                               OrrKeyspaceCursor *cursor);
 
+/* orr_lww_remove_seen() leaves an item with a concurrent increment or expiry. This removes the
+ * older parts of the next such items at the cursor. Call it when the deletes of the FLUSH have
+ * arrived. Returns ORR_OK or ORR_MALFORMED. */
+OrrStatus orr_lww_remove_old_parts(OrrLww *lww, OrrNow now, OrrBytes seen,
+                                   OrrKeyspaceCursor *cursor);
+
 /* Before the start: the imported data are those of a log up to `offset`. A member that has
  * imported less of it is rebuilt, since it may have keys that the rest deletes. */
 void orr_lww_set_import_end(OrrLww *lww, uint64_t offset);

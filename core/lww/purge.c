@@ -3,7 +3,7 @@
  * A purge names the writes that are to go by a version vector, so later ones stay. It is stored
  * with the marks. Until its walk reaches an item, each use of that item removes it first.
  */
-#include "lww/member.h"
+#include "lww/blind.h"
 #include "wire/decimal.h"
 
 #include <orrery/slots.h>
@@ -85,24 +85,62 @@ orr_lww_is_purged(const OrrLww *self, const OrrLwwName *name, const OrrVersioned
 
 /* Concurrent increments keep the expiry of their counter. A removal with the stamp of a later
  * EXPIRE would also take a concurrent SET before that. */
+static void
+remove_but_shares(OrrLww *self, const Item *item, const OrrVersioned *rest)
+{
+    if (orr_lww_is_set(&item->value.expiry.stamp) &&
+        !lww_is_expired(&item->value, self->now.wall_ms)) {
+        orr_lww_remove_write(self, item, rest);
+    } else {
+        int64_t number;
+        bool may_count =
+            rest->share_count > 0 || orr_decimal_read(item->value.write.bytes, &number);
+
+        orr_lww_keep_shares(self, item, rest, may_count ? orr_versioned_expire_ms(rest) : 0);
+    }
+}
+
 bool
 orr_lww_remove_if_purged(OrrLww *self, const Item *item)
 {
     if (!orr_lww_is_purged(self, &item->name, &item->value)) {
         return false;
     }
-    if (orr_lww_is_set(&item->value.expiry.stamp) &&
-        !lww_is_expired(&item->value, self->now.wall_ms)) {
-        orr_lww_remove_write(self, item, NULL);
-    } else {
-        OrrVersioned rest = orr_lww_after(self, &item->value, UINT64_MAX);
-        int64_t number;
-        bool may_count =
-            rest.share_count > 0 || orr_decimal_read(item->value.write.bytes, &number);
+    OrrVersioned rest = orr_lww_after(self, &item->value, UINT64_MAX);
 
-        orr_lww_keep_shares(self, item, &rest, may_count ? orr_versioned_expire_ms(&rest) : 0);
-    }
+    remove_but_shares(self, item, &rest);
     return true;
+}
+
+/* A sum cannot be split, so it goes with its concurrent increments, as in blind.c. If a member
+ * has deleted or replaced the item since, its write says exactly which increments stay. */
+void
+orr_lww_remove_old_part(OrrLww *self, const Item *item, void *marks)
+{
+    const OrrStamp *write = lww_part(&item->value, 0);
+    OrrVersioned rest = item->value;
+    GArray *shares = g_array_set_size(self->shares.evicted, 0);
+    bool has_old_part = rest.write.kind == ORR_WRITE_STRING;
+
+    if (orr_lww_is_set(write) && !orr_marks_have(marks, write)) {
+        return;
+    }
+    for (size_t i = 0; i < rest.share_count; i++) {
+        OrrCounterShare share = rest.shares[i];
+        OrrStamp first = orr_lww_first_increment(&rest, &share);
+
+        orr_stamp_set_mark(&first, MAX(orr_mark_of(&first), 1));
+        if (lww_counts(&share) && orr_marks_have(marks, &first)) {
+            share.known_count = share.count;
+            share.known_sum = share.sum;
+            has_old_part = true;
+        }
+        g_array_append_val(shares, share);
+    }
+    orr_lww_lend_shares(shares, &rest);
+    if (has_old_part && !orr_lww_remove_if_purged(self, item)) {
+        remove_but_shares(self, item, &rest);
+    }
 }
 
 static void

@@ -7,6 +7,7 @@
  */
 #include "base/xxh3.h"
 #include "node/clients/bytes_key.h"
+#include "node/lww/forwarded_fetch.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -208,6 +209,7 @@ orr_lww_cache_clear(OrrNode *node)
     if (node->lww.inside->cache.parts != NULL) {
         g_hash_table_unref(node->lww.inside->cache.parts);
     }
+    orr_forwarded_fetch_clear(node);
     memset(&node->lww.inside->cache, 0, sizeof node->lww.inside->cache);
 }
 

@@ -259,7 +259,10 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
         return; /* RENAME must not delete a key that it could not copy */
     }
     if (record->kind == ORR_RECORD_FLUSH) {
+        orr_node_lww_note_flush(node);
+        write_record(node, context, record);
         orr_node_lww_flush_evicted(node);
+        return;
     }
     if (replaces_evicted(node, context, record)) {
         write_record(

@@ -23,11 +23,10 @@
 #include "node/clients/command_util.h"
 #include "node/clients/forward.h"
 #include "node/clients/transaction.h"
-#include "node/lww/evicted_keys.h"
+#include "node/lww/forwarded_fetch.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
-#define FOR_WRITE 2u                /* flag of LWW_READ: the keys are evicted */
 #define ONLY_TOKEN 1u               /* flag of LWW_VERSIONS */
 #define TOO_LARGE 2u                /* This flag gives the reason for ONLY_TOKEN. */
 #define REACH_NS (2 * ORR_NS_PER_S) /* two heartbeats of a mate */
@@ -244,26 +243,32 @@ orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text)
 
 /* Asking the mates */
 
+uint64_t
+orr_reads_ask_mates(OrrNode *node, uint64_t client, OrrBytes question, uint8_t flags)
+{
+    const GArray *mates = node->lww.inside->mates;
+    uint64_t round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
+
+    for (guint i = 0; i < mates->len; i++) {
+        orr_node_lww_send(
+            node, &g_array_index(mates, OrrLwwMate, i).id, ORR_MESSAGE_LWW_READ,
+            (OrrMove){.index = client, .epoch = round, .flags = flags, .body = question});
+    }
+    return round;
+}
+
 static void
 ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8_t flags)
 {
-    const GArray *mates = node->lww.inside->mates;
     OrrReads *reads = client->reads;
-    OrrMove question = {.index = client->id,
-                        .flags = one_field ? flags | ORR_LWW_ONE_FIELD : flags,
-                        .body = body};
 
     end_round(reads);
-    reads->round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
+    reads->round = orr_reads_ask_mates(node, client->id, body,
+                                       one_field ? flags | ORR_LWW_ONE_FIELD : flags);
     reads->one_field = one_field;
     reads->was_too_large = false;
     g_array_set_size(reads->answered, 0);
     g_byte_array_set_size(reads->missing, 0);
-    question.epoch = reads->round;
-    for (guint i = 0; i < mates->len; i++) {
-        orr_node_lww_send(node, &g_array_index(mates, OrrLwwMate, i).id, ORR_MESSAGE_LWW_READ,
-                          question);
-    }
 }
 
 static void
@@ -306,7 +311,8 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove answer = {.index = question->index, .epoch = question->epoch};
     OrrReader keys = {question->body, false};
-    bool for_read = (question->flags & FOR_WRITE) == 0 && question->index != ORR_LWW_FOR_PART;
+    bool for_read =
+        (question->flags & ORR_LWW_FOR_WRITE) == 0 && question->index != ORR_LWW_FOR_PART;
     bool whole = keys.rest.size > 0 && !(for_read && may_lack_dropped(node, &peer->id));
     bool one_field = (question->flags & ORR_LWW_ONE_FIELD) != 0;
     bool omits_part = false;
@@ -344,28 +350,28 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
 }
 
 static bool
-has_answered(const OrrReads *reads, const OrrId *id)
+has_answered(const GArray *answered, const OrrId *id)
 {
-    for (guint i = 0; i < reads->answered->len; i++) {
-        if (orr_id_equal(&g_array_index(reads->answered, OrrId, i), id)) {
+    for (guint i = 0; i < answered->len; i++) {
+        if (orr_id_equal(&g_array_index(answered, OrrId, i), id)) {
             return true;
         }
     }
     return false;
 }
 
-static bool
-absorb(OrrNode *node, const OrrReads *reads, const OrrId *from, OrrBytes all)
+bool
+orr_reads_absorb(OrrNode *node, const OrrId *from, OrrBytes versions, bool one_field)
 {
-    OrrReader reader = {all, false};
+    OrrReader reader = {versions, false};
     bool merged = true;
 
-    node->lww.inside->cache.takes_whole = !reads->one_field;
+    node->lww.inside->cache.takes_whole = !one_field;
     while (!reader.failed && reader.rest.size > 0) {
-        OrrBytes versions = orr_take_sized(&reader);
+        OrrBytes some = orr_take_sized(&reader);
 
         merged &= !reader.failed && orr_lww_absorb(node->lww.machine, orr_node_lww_now(node),
-                                                   from, versions) == ORR_OK;
+                                                   from, some) == ORR_OK;
     }
     node->lww.inside->cache.takes_whole = false;
     return merged;
@@ -385,14 +391,19 @@ on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
         orr_lww_cache_on_rest(node, answer->epoch, orr_take_sized(&reader));
         return;
     }
+    if (answer->index == ORR_LWW_FOR_FORWARDED && !reader.failed) {
+        orr_forwarded_fetch_on_answer(node, &peer->id, answer->epoch, reader.rest, merged);
+        return;
+    }
     if (reads == NULL || reads->round == 0 || reads->round != answer->epoch || reader.failed ||
-        has_answered(reads, &peer->id) || orr_lww_covers(machine, token) == ORR_MALFORMED) {
+        has_answered(reads->answered, &peer->id) ||
+        orr_lww_covers(machine, token) == ORR_MALFORMED) {
         return;
     }
     if (reads->asked != NULL) {
         g_byte_array_append(reads->fetched, reader.rest.data, (guint)reader.rest.size);
     } else {
-        merged &= absorb(node, reads, &peer->id, reader.rest);
+        merged &= orr_reads_absorb(node, &peer->id, reader.rest, reads->one_field);
     }
     reads->was_too_large |= (answer->flags & TOO_LARGE) != 0;
     join(machine, merged ? reads->seen : reads->missing, token);
@@ -452,8 +463,8 @@ is_in_reach(const OrrNode *node, const OrrLwwPeerView *peer)
            orr_member_answers(member);
 }
 
-static bool
-expects_answer(const OrrNode *node, const OrrReads *reads)
+bool
+orr_reads_expect_answer(const OrrNode *node, const GArray *answered)
 {
     OrrLwwPeerView peer;
 
@@ -461,7 +472,7 @@ expects_answer(const OrrNode *node, const OrrReads *reads)
         const OrrLwwMate *mate = orr_node_lww_mate(node, &peer.id);
 
         if (is_in_reach(node, &peer) && mate != NULL && (mate->flags & ORR_ERA_FILLING) == 0 &&
-            !has_answered(reads, &peer.id)) {
+            !has_answered(answered, &peer.id)) {
             return true;
         }
     }
@@ -477,11 +488,11 @@ fetch_evicted(OrrNode *node, OrrClient *client, const OrrEvicted *evicted)
 
     if (reads->asked == NULL || client->park_until == 0 ||
         !orr_bytes_equal(question, orr_array_bytes(reads->asked))) {
-        ask_mates(node, client, question, evicted->one_field, FOR_WRITE);
+        ask_mates(node, client, question, evicted->one_field, ORR_LWW_FOR_WRITE);
         reads->asked = g_byte_array_ref(evicted->absent);
         reads->fetched = g_byte_array_new();
     }
-    return expects_answer(node, reads);
+    return orr_reads_expect_answer(node, reads->answered);
 }
 
 static bool
@@ -512,7 +523,7 @@ orr_reads_are_fetching(const OrrNode *node, OrrBytes key)
             return true;
         }
     }
-    return fetches(node->clients.running, key);
+    return fetches(node->clients.running, key) || orr_forwarded_fetch_has(node, key);
 }
 
 void
@@ -525,6 +536,7 @@ orr_reads_ask_again(OrrNode *node)
             end_round(client->reads);
         }
     }
+    orr_forwarded_fetch_clear(node);
     orr_node_unpark(node);
 }
 
@@ -576,8 +588,11 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     OrrReads *reads;
     bool fetches_more;
 
+    if (orr_forward_is_guest(node, client)) {
+        return absent == NULL || orr_forwarded_fetch_admit(node, absent);
+    }
     if (absent == NULL && !evicted.has_part &&
-        ((needed == 0 && client->reads == NULL) || orr_forward_is_guest(node, client) ||
+        ((needed == 0 && client->reads == NULL) ||
          (context->command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_WRITE)) == 0)) {
         return true;
     }
@@ -592,12 +607,11 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     }
     if (absent != NULL) {
         orr_node_group_begin(node);
-        (void)absorb(node, reads, NULL, orr_array_bytes(reads->fetched));
+        (void)orr_reads_absorb(node, NULL, orr_array_bytes(reads->fetched), reads->one_field);
         orr_node_group_end(node, node->out);
         if ((evicted.needs_them && reads->missing->len > 0) ||
             (evicted.is_cut && reads->answered->len > 0)) {
-            error = "ERR this member has evicted the key, and cannot fetch more than 2 MiB: "
-                    "write it at another member, or delete it";
+            error = ORR_ERROR_EVICTED_TOO_LARGE;
         }
     }
     if (error == NULL && needed > 0 && reads->was_too_large && orr_evicted_any(node, context)) {

@@ -116,12 +116,13 @@ orr_evicted_find(const OrrNode *node, const OrrCommandContext *context)
     const OrrCommand *command = context->command;
     OrrEvicted evicted = {0};
 
-    if ((!orr_lww_has_evicted(node->lww.machine) && node->lww.inside->cache.due.length == 0) ||
-        orr_forward_is_guest(node, client)) {
+    if (!orr_lww_has_evicted(node->lww.machine) && node->lww.inside->cache.due.length == 0) {
         return evicted;
     }
     if (spread && command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0) {
         check_spread_fields(node, context, &evicted);
+    } else if (orr_forward_is_guest(node, client)) {
+        return evicted;
     } else if (!orr_transaction_is_open(client)) {
         check_keys(node, command, context->args, context->arg_count, NULL, &evicted);
     } else if (orr_transaction_is_exec(command)) {

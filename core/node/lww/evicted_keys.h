@@ -20,4 +20,17 @@ bool orr_evicted_any(const OrrNode *node, const OrrCommandContext *context);
 /* Appends the size and the bytes to a question or an answer, unless that would exceed 2 MiB. */
 bool orr_reads_put_sized(GByteArray *body, OrrBytes bytes);
 
+/* client_reads.c */
+
+#define ORR_ERROR_EVICTED_TOO_LARGE                                                            \
+    "ERR this member has evicted the key, and cannot fetch more than 2 MiB: write it at "      \
+    "another member, or delete it"
+
+/* Sends LWW_READ to all mates, and returns its round. */
+uint64_t orr_reads_ask_mates(OrrNode *node, uint64_t client, OrrBytes question, uint8_t flags);
+/* True while a mate in reach is not among these ids. */
+bool orr_reads_expect_answer(const OrrNode *node, const GArray *answered);
+/* Merges the versions of answers. Returns false if the machine has refused some. */
+bool orr_reads_absorb(OrrNode *node, const OrrId *from, OrrBytes versions, bool one_field);
+
 #endif

@@ -57,6 +57,8 @@ typedef struct OrrLwwMate {
     uint8_t flags;
     GByteArray *token;   /* the writes that it had */
     GByteArray *flushed; /* its OrrLwwInside.flushed, once this node has removed those writes */
+    OrrKeyspaceCursor flush_rest; /* It finds the items that have concurrent writes, too. */
+    bool has_flush_rest;
     uint64_t flush_done; /* a hash of this node's, as far as the mate has removed those */
     uint64_t recall;     /* its OrrLwwInside.recall */
     uint64_t echo;       /* this node's, as far as the mate has heard */
@@ -76,6 +78,7 @@ typedef struct OrrLwwInside {
 
     bool promised;       /* a mate may have a status with ORR_ERA_QUIET */
     uint64_t recall;     /* not 0: the promise ends when all mates have repeated this number */
+    OrrTime flush_at;    /* of the next step of orr_era_finish_flushes(); or 0 */
     GByteArray *flushed; /* the writes that the last FLUSHALL here was to delete; or empty */
 
     uint64_t proposal; /* not 0: this primary begins lww when all mates have repeated it */
@@ -146,6 +149,7 @@ typedef struct OrrLwwInside {
     } conflicts;
     struct {
         GHashTable *parts;  /* of cache.c, by a hash of the key; never walked; or NULL */
+        GPtrArray *fetches; /* of forwarded_fetch.c, the oldest first; or NULL */
         GQueue due;         /* the same parts, by time */
         bool takes_whole;   /* the machine merges whole keys now */
         OrrTime wait_until; /* commands wait for room until then; 0: there was room */
@@ -228,6 +232,8 @@ void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *messag
 /* Sends the status now, if the mate has not confirmed the last FLUSHALL. So the mate hears of
  * it before it gets later writes, and adds no new increment to an old counter. */
 void orr_era_tell_flush(OrrNode *node, const OrrId *id);
+/* Takes a step through the items that the FLUSHALL of a mate has left. */
+void orr_era_finish_flushes(OrrNode *node);
 /* True if the mate has not confirmed the last FLUSHALL of this node. */
 bool orr_era_owes_flush(const OrrNode *node, const OrrId *id);
 /* Sends the status to all mates at the end of the step. */
@@ -276,6 +282,8 @@ void orr_prepare_drop(OrrNode *node);
 #define ORR_LWW_FOR_PART UINT64_MAX
 /* With this flag of LWW_READ, a field follows each key. */
 #define ORR_LWW_ONE_FIELD 1u
+/* With this flag of LWW_READ, a write needs keys that its member may have evicted. */
+#define ORR_LWW_FOR_WRITE 2u
 
 /* Tells the machine the eviction policy, and whether the node is full. */
 void orr_lww_cache_update(OrrNode *node);

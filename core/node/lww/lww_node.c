@@ -360,6 +360,7 @@ orr_node_on_lww(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
         if (mate != NULL) {
             orr_era_on_status(node, mate, message);
         }
+        orr_era_finish_flushes(node);
     } else if (orr_node_lww_accepts(node, peer, &message->move)) {
         orr_era_tell_flush(node, &peer->id);
         orr_node_group_begin(node); /* a transaction stays whole in this log, too */
@@ -368,6 +369,7 @@ orr_node_on_lww(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
                              message->move.body) == ORR_MALFORMED;
         orr_node_group_end(node, node->out);
         orr_node_lww_log_receipt(node);
+        orr_era_finish_flushes(node);
         if (node->now.mono_ns >= node->data.paused_until) {
             (void)orr_lww_cache_make_room(node); /* the timer alone evicts too slowly */
         }
@@ -502,6 +504,9 @@ orr_node_lww_time(OrrNode *node, OrrEffects *out)
     if (machine == NULL || orr_node_has_lost_peers(node)) {
         return;
     }
+    if (node->lww.inside->flush_at != 0) {
+        orr_era_finish_flushes(node);
+    }
     orr_lww_cache_time(node);
     orr_lww_cache_update(node);
     if (node->now.mono_ns >= orr_lww_deadline(machine)) {
@@ -525,5 +530,8 @@ orr_node_lww_deadline(const OrrNode *node)
     OrrTime deadline = node->lww.machine != NULL ? orr_lww_deadline(node->lww.machine)
                                                  : orr_prepare_deadline(node);
 
+    if (node->lww.machine != NULL && node->lww.inside->flush_at != 0) {
+        deadline = MIN(deadline, node->lww.inside->flush_at);
+    }
     return MIN(deadline, node->lww.inside->status_at);
 }

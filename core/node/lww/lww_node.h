@@ -77,7 +77,10 @@ void orr_node_lww_write(OrrNode *node, const OrrRecord *record);
 void orr_node_lww_apply(OrrNode *node, const OrrRecord *record);
 /* The record has the new value of a counter: writes the difference `by` instead. */
 void orr_node_lww_add(OrrNode *node, const OrrRecord *record, int64_t by);
-/* FLUSHALL: has the mates delete the keys that this node has evicted. */
+/* FLUSHALL has the mates delete the keys that this node has evicted. The first function notes
+ * the writes before the deletes. The second sends that, with a token that covers the deletes.
+ */
+void orr_node_lww_note_flush(OrrNode *node);
 void orr_node_lww_flush_evicted(OrrNode *node);
 /* False if the value is too large for lww. */
 bool orr_node_lww_fits(const OrrRecord *record);

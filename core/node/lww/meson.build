@@ -7,6 +7,7 @@ core_sources += files(
   'era.c',
   'evicted_keys.c',
   'filling.c',
+  'forwarded_fetch.c',
   'kind.c',
   'lww_node.c',
   'moves.c',

@@ -105,11 +105,38 @@ follow_flush(OrrNode *node, OrrLwwMate *mate, OrrBytes flushed)
 {
     if (node->lww.machine == NULL || mate->era != node->lww.inside->era.number) {
         g_byte_array_set_size(mate->flushed, 0);
+        mate->has_flush_rest = false;
     } else if (flushed.size > 0 && !orr_bytes_equal(flushed, orr_array_bytes(mate->flushed))) {
         orr_array_assign(mate->flushed, flushed);
         mate->told_incarnation = 0;
         node->frames.malformed +=
             orr_lww_remove_seen(node->lww.machine, orr_node_lww_now(node), flushed) != ORR_OK;
+        mate->flush_rest = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
+        mate->has_flush_rest = true;
+    }
+}
+
+/* The deletes of the mate must come first, because they spare concurrent increments. */
+void
+orr_era_finish_flushes(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrLww *machine = node->lww.machine;
+
+    self->flush_at = 0;
+    for (guint i = 0; machine != NULL && i < self->mates->len; i++) {
+        OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        if (!mate->has_flush_rest ||
+            orr_lww_covers(machine, orr_array_bytes(mate->token)) != ORR_OK) {
+            continue;
+        }
+        mate->has_flush_rest = orr_lww_remove_old_parts(machine, orr_node_lww_now(node),
+                                                        orr_array_bytes(mate->flushed),
+                                                        &mate->flush_rest) == ORR_OK &&
+                               !mate->flush_rest.done;
+        self->flush_at =
+            mate->has_flush_rest ? node->now.mono_ns + ORR_NS_PER_MS : self->flush_at;
     }
 }
 

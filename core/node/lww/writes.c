@@ -197,12 +197,19 @@ orr_node_lww_evict(OrrNode *node, OrrBytes key)
 }
 
 void
+orr_node_lww_note_flush(OrrNode *node)
+{
+    if (orr_lww_has_evicted(node->lww.machine)) {
+        orr_array_assign(node->lww.inside->flushed, orr_lww_seen(node->lww.machine));
+    }
+}
+
+void
 orr_node_lww_flush_evicted(OrrNode *node)
 {
     const GArray *mates = node->lww.inside->mates;
 
     if (orr_lww_has_evicted(node->lww.machine)) {
-        orr_array_assign(node->lww.inside->flushed, orr_lww_seen(node->lww.machine));
         for (guint i = 0; i < mates->len; i++) {
             orr_era_tell_flush(node, &g_array_index(mates, OrrLwwMate, i).id);
         }

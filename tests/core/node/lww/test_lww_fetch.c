@@ -214,7 +214,84 @@ test_an_evicted_counter_stays_expired_without_a_fetch(void)
     check_next_life_after_eviction(false);
 }
 
+/* Another member changes keys while FLUSHALL runs at one that has evicted some of them. The old
+ * data goes. A concurrent increment stays, unless it continues a sum that was evicted. */
+static void
+test_a_flush_takes_evicted_keys_with_concurrent_writes(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    (void)say(box, 1, "INCRBY own 50;HINCRBY h f 50;INCRBY kept 50;SET base 50;SET s x");
+    (void)say(box, 2, "INCRBY other 50");
+    box_run(box, 4 * SECOND);
+    for (const char *const *key = (const char *[]){"own", "h", "base", "s", "other", NULL};
+         *key != NULL; key++) {
+        evict(box, 0, *key);
+    }
+    isolate(box, 0);
+    T_STR_EQ(say(box, 0, "FLUSHALL"), "OK");
+    T_STR_EQ(say(box, 1, "INCR own;HINCRBY h f 1;INCR kept;INCR base;INCR other;EXPIRE s 900"),
+             "51 51 51 51 51 1");
+    heal(box);
+    T_EVERYWHERE(box, "GET own;HGET h f;GET kept;GET base;GET other;GET s",
+                 "nil nil 1 1 1 nil");
+
+    /* A member that restarts hears of the flush again, and keeps the later increments. */
+    (void)say(box, 1, "INCR own;INCR new");
+    box_run(box, 10 * SECOND);
+    restart(box, 1);
+    box_run(box, 5 * SECOND);
+    (void)say(box, 1, "INCR own;INCR new");
+    restart(box, 2);
+    box_run(box, 5 * SECOND);
+    T_EVERYWHERE(box, "LWW READ ALL;GET own;GET new;GET kept", "OK 2 2 1");
+    box_free(box);
+}
+
+/* Node 0 has evicted the fields {b}1 and {b}2 of a spread hash that expires. Node 1 belongs to
+ * the other shard, and forwards writes to node 0. Node 2 has all fields. */
+static void
+test_a_forwarded_write_fetches_its_field(void)
+{
+    static const struct {
+        const char *write;
+        const char *reply;
+        const char *result;
+        int size;
+    } CASES[] = {
+        {"HINCRBY a {b}1 1", "8", "2 8", 1},    {"HSETNX a {b}1 0", "0", "2 7", 1},
+        {"HSET a {b}3 1", "1", "3 7", 1},       {"HSET a {b}3 1 {b}4 1 d 1", "3", "5 7", 1},
+        {"HSET a {b}3 1", "1", "2 nil", 70000},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(CASES); i++) {
+        OrrSettings settings = lww_settings();
+        g_autofree char *second =
+            g_strdup_printf("*4\r\n$4\r\nHSET\r\n$1\r\na\r\n$4\r\n{b}2\r\n$%d\r\n%0*d",
+                            CASES[i].size, CASES[i].size, 0);
+        Box *box;
+
+        settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+        box = box_new(2, 1, &settings);
+        box_boot_all(box);
+        box_run(box, 6 * SECOND);
+        (void)say(box, 0, CASES[i].size == 1 ? "HSET a {b}1 7" : "PING");
+        T_STR_EQ(box_ask(box, 0, second), ":1\r\n");
+        T_STR_EQ(say(box, 0, "EXPIRE a 900"), "1");
+        box_run(box, 4 * SECOND);
+        evict(box, 0, "a");
+
+        T_STR_EQ(await(box, 1, CASES[i].write, ""), CASES[i].reply);
+        box_run(box, 4 * SECOND);
+        T_STR_EQ(say(box, 2, "HLEN a;HGET a {b}1"), CASES[i].result);
+        T_TRUE(strstr(say(box, 0, "INFO errorstats"), "TRYAGAIN") == NULL);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_flush_takes_evicted_keys_with_concurrent_writes),
+    TEST(test_a_forwarded_write_fetches_its_field),
     TEST(test_an_evicted_counter_stays_expired),
     TEST(test_an_evicted_counter_stays_expired_without_a_fetch),
     TEST(test_a_part_stays_hidden_without_an_answer),
