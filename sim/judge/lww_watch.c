@@ -400,6 +400,22 @@ winner_of(const LwwItem *item, const OrrConflict *conflict, const LwwWrite *lost
     return won;
 }
 
+/* After a power cut of all members, one can serve without deletes that it had confirmed. */
+static bool
+have_all_lost_power(const LwwMember *member)
+{
+    const SimWorld *world = member->world;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (world->judge->lww->members[i].life > 0 &&
+            world->judge->lww->members[i].shard == member->shard &&
+            !sim_disk_has_had_power_cut(world->hosts[i].disk)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void
 check_late_write(const LwwMember *member, LwwItem *item)
 {
@@ -407,6 +423,9 @@ check_late_write(const LwwMember *member, LwwItem *item)
 
     world->judge->lww->late_items += !item->has_late_write;
     item->has_late_write = true;
+    if (have_all_lost_power(member)) {
+        return;
+    }
     for (uint32_t i = 0; i < world->host_count; i++) {
         const OrrLww *machine = lww_machine(&world->hosts[i]);
 

@@ -271,6 +271,12 @@ sim_model_add_write(const ModelSight *sight, const ModelEffect *effect, const Mo
     if (write->shard != SIM_NONE) {
         write->service_ns = sim_model_shard(model, write->shard)->service_ns;
     }
+    if (write->merges && model->has_parts) {
+        const ModelKey *first = sim_model_key(sight->host, key->name);
+
+        write->lacked_blind = first->blind_ms != 0 &&
+                              !orr_tap_has_write(sight->host->host->node, &first->blind_stamp);
+    }
     write->risk = is_in_lost_slot(sight, write) ? MODEL_AT_RISK : MODEL_SAFE;
     g_string_assign(model->scratch, sight->command != NULL ? "" : "an eviction");
     if (sight->command != NULL) {

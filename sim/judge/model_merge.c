@@ -186,6 +186,19 @@ may_precede_blind_delete(const ModelWindow *window, unsigned index)
                first->blind_ms;
 }
 
+/* That delete also takes the concurrent increments that continue an older sum. */
+static bool
+may_span_blind_delete(const Item *item, unsigned index)
+{
+    const ModelSight *sight = item->window->sight;
+    const ModelKey *first = sim_model_key(sight->host, sight->key->name);
+    const ModelWrite *write = item->window->writes[index];
+
+    return first != sight->key && first->blind_ms != 0 && has(item->adds, index) &&
+           (write->lacked_blind || write->at_ns <= first->blind_ns) &&
+           continues_sum(item, write);
+}
+
 static void
 find_fate(Item *item, unsigned index)
 {
@@ -199,7 +212,8 @@ find_fate(Item *item, unsigned index)
     uint64_t removers = has(item->adds, index) ? item->deletes | item->puts : item->deletes;
 
     if (deadline_ms != INT64_MAX || is_evicted || may_be_forgotten(item, index) ||
-        may_end_with_evicted(item, index) || may_precede_blind_delete(window, index)) {
+        may_end_with_evicted(item, index) || may_precede_blind_delete(window, index) ||
+        may_span_blind_delete(item, index)) {
         item->may_go |= bit(index);
     }
     if (index == 0 && window->sight->key->has_counted) {
@@ -402,6 +416,7 @@ has_lost_conflict(const Item *item, unsigned index, const ModelItem *value)
         }
     }
     return !has_value(window->visible, item->name, value) &&
+           !may_precede_blind_delete(window, index) &&
            window->sight->host->model->hosts[write->host].rebuilt_ns < write->at_ns;
 }
 

@@ -151,6 +151,7 @@ typedef struct ModelWrite {
     bool disk_failed;     /* and its disk lost what was not synced, or was stalled */
     bool is_wiped;        /* lww: its node has lost its disk since */
     bool has_moved;       /* lww: its slot has gone to another shard since */
+    bool lacked_blind;    /* lww: its node lacked the delete of ModelKey.blind_stamp */
     bool undone;          /* a primary was seen without it */
     char command[MODEL_TEXT_SIZE];
     /* lww */
@@ -185,7 +186,9 @@ struct ModelKey {
     OrrTime gone_ns;    /* the same, but no new base resets it; or 0 */
     int64_t
         blind_ms; /* With parts: a cache has deleted the whole hash with this stamp; or 0. */
-    bool merges;  /* its last write was under lww */
+    OrrStamp blind_stamp; /* The last such delete has this stamp, */
+    OrrTime blind_ns;     /* and ran at this time. */
+    bool merges;          /* its last write was under lww */
     bool is_adrift;
     bool is_marked;   /* one of its writes has come to be at risk since the last look */
     bool has_counted; /* it has had an increment under lww */

@@ -227,6 +227,8 @@ delete_other_parts(ModelHost *host, const ModelKey *key)
             MAX(orr_tap_last_stamp(host->host->node).wall_ms, sim_model_clock(host->host));
 
         first->blind_ms = MAX(first->blind_ms, stamp_ms);
+        first->blind_stamp = orr_tap_last_stamp(host->host->node);
+        first->blind_ns = host->model->world->now_ns;
     }
     if (key->next_part != NULL) {
         host->tap.evicted(host, key->name);

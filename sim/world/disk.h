@@ -165,6 +165,7 @@ typedef enum SimDiskHarm {
 
 /* The worst that has happened to the files since the last call. */
 SimDiskHarm sim_disk_take_harm(SimHostDisk *disk);
+bool sim_disk_has_had_power_cut(const SimHostDisk *disk);
 
 /* ------- restart */
 

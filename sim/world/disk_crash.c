@@ -245,6 +245,12 @@ sim_disk_take_harm(SimHostDisk *disk)
     return harm;
 }
 
+bool
+sim_disk_has_had_power_cut(const SimHostDisk *disk)
+{
+    return disk->has_had_power_cut;
+}
+
 static bool
 draw_unordered(SimHostDisk *disk)
 {
@@ -259,6 +265,7 @@ sim_disk_power_cut(SimHostDisk *disk, OrrTime now_ns, const SimPowerCut *cut)
     bool is_unordered = draw_unordered(disk);
 
     disk->harm = MAX(disk->harm, SIM_HARM_UNSYNCED);
+    disk->has_had_power_cut = true;
     for (unsigned i = 0; i < disk->files->len; i++) {
         disk->harm = sim_disk_file_at(disk, i)->lied_of ? SIM_HARM_SYNCED : disk->harm;
     }

@@ -58,6 +58,7 @@ struct SimHostDisk {
     unsigned group_count; /* the first so many of `waiting` are being performed */
     uint64_t life;        /* counts crashes: events of an earlier one are void */
     SimDiskHarm harm;
+    bool has_had_power_cut;
     bool is_restored;
     Newest newest[ORR_FILE_KINDS];
     GArray *boot_files; /* OrrFile */
