@@ -194,7 +194,8 @@ bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
 /* The merge needs the parts of each group side by side. */
 void orr_whole_sort_parts(OrrForward *forward);
 /* True, with an error in `reply`, while a slot has lost its owner. The former owner keeps the
- * keys of that slot, and serves them if it gets the slot back. */
+ * keys of that slot, and serves them if it gets the slot back. The same holds while this node
+ * may not have heard of an owner. */
 bool orr_whole_is_unreachable(const OrrNode *node, OrrReply *reply);
 
 /* forward_expiry.c */

@@ -263,6 +263,12 @@ orr_whole_is_unreachable(const OrrNode *node, OrrReply *reply)
             return true;
         }
     }
+    if (!node->slots.cluster_ok || node->role.fence == ORR_FENCE_BOOTING) {
+        orr_reply_error(
+            reply, "CLUSTERDOWN This node knows no owner of some slots, which may have a part "
+                   "of the key (hash-slot-by: field): ask again, or ask another node");
+        return true;
+    }
     return false;
 }
 
