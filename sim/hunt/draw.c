@@ -189,7 +189,9 @@ may_lose_majority(const SimDraw *self)
     for (unsigned i = 0; i < self->cluster->node_count; i++) {
         members += !self->cluster->nodes[i].spare;
     }
-    voters = MIN(members, most != 0 && most <= 7 ? most : 5);
+    /* A forgotten member takes two votes away, since their number stays odd. */
+    voters = members - (members > 1 && g_regex_match_simple(" forget (?!old )", text, 0, 0));
+    voters = MIN(voters, most != 0 && most <= 7 ? most : 5);
     voters -= voters % 2 == 0;
     /* The nodes of one shard may be all five voters. */
     lost += (self->traits & HUNT_LOST_SHARD) != 0 ? 4 : 0;
