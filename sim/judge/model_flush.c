@@ -57,6 +57,11 @@ sim_model_flush_before(ModelHost *host, const OrrTapCommand *command)
         }
         flushed.is_certain &= slot.state != ORR_SLOT_MIGRATING;
         if (orr_node_lww(host->host->node) != NULL) {
+            key->flushed_ns = key->gone_ns > 0 &&
+                                      orr_lww_has_evicted(orr_node_lww(host->host->node)) &&
+                                      found.data.type == MODEL_NONE
+                                  ? model->world->now_ns
+                                  : key->flushed_ns;
             sim_model_expire(&found.data, command->now_ms);
             /* The flush deletes an expired life as DEL would, so it wins over a renewal that is
              * under way, and concurrent increments and fields survive it. */

@@ -354,7 +354,7 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
         ModelDraft found;
 
         if ((host->is_readmitted && host->shard == base_of(key)->shard) ||
-            (host->died_in_purge && host->host->node == NULL && is_member(host, key))) {
+            (is_member(host, key) && sim_model_may_change_later(host, key))) {
             return NULL;
         }
         if (!is_member(host, key) || (host->host->node == NULL && key->is_adrift &&

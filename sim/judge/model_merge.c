@@ -186,16 +186,20 @@ may_precede_blind_delete(const ModelWindow *window, unsigned index)
                first->blind_ms;
 }
 
-/* That delete also takes the concurrent increments that continue an older sum. */
+/* That delete also takes the concurrent increments that continue an older sum. So does a flush,
+ * which is no write of the key, and may be under way when the members agree on a base. */
 static bool
 may_span_blind_delete(const Item *item, unsigned index)
 {
     const ModelSight *sight = item->window->sight;
     const ModelKey *first = sim_model_key(sight->host, sight->key->name);
     const ModelWrite *write = item->window->writes[index];
+    bool meets_delete = first != sight->key && first->blind_ms != 0 &&
+                        (write->lacked_blind || write->at_ns <= first->blind_ns);
+    bool meets_flush = sight->key->flushed_ns > 0 &&
+                       sight->key->flushed_ns + ORR_NS_PER_S >= sight->key->based_ns;
 
-    return first != sight->key && first->blind_ms != 0 && has(item->adds, index) &&
-           (write->lacked_blind || write->at_ns <= first->blind_ns) &&
+    return (meets_delete || meets_flush) && has(item->adds, index) &&
            continues_sum(item, write);
 }
 

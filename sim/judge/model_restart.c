@@ -151,3 +151,11 @@ sim_model_note_lost_copy(ModelHost *host, bool is_empty)
         }
     }
 }
+
+/* A paused member may have the answer to a fetch in its socket. */
+bool
+sim_model_may_change_later(const ModelHost *host, const ModelKey *key)
+{
+    return host->host->node == NULL ? host->died_in_purge
+                                    : !sim_host_runs(host->host) && key->evicted_ns >= 0;
+}

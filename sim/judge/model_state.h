@@ -186,6 +186,7 @@ struct ModelKey {
     OrrTime gone_ns;    /* the same, but no new base resets it; or 0 */
     int64_t
         blind_ms; /* With parts: a cache has deleted the whole hash with this stamp; or 0. */
+    OrrTime flushed_ns;   /* A member that had evicted the key last ran a flush then; or 0. */
     OrrStamp blind_stamp; /* The last such delete has this stamp, */
     OrrTime blind_ns;     /* and ran at this time. */
     bool merges;          /* its last write was under lww */
@@ -449,6 +450,8 @@ void sim_model_check_ledgers(SimModel *model);
 
 /* ---- model_restart.c */
 
+/* True if the copy of a member that is down or paused may change without a further write. */
+bool sim_model_may_change_later(const ModelHost *host, const ModelKey *key);
 /* The node starts again: marks the writes that its death may have taken. */
 void sim_model_note_restart(ModelHost *host);
 /* The disk of the node has lost synced data. */

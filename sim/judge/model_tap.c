@@ -212,6 +212,12 @@ may_answer_for_replica(const ModelHost *host, const OrrTapCommand *command)
                ORR_SLOT_IMPORTING;
 }
 
+static bool
+is_delete(const OrrTapCommand *command)
+{
+    return strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
+}
+
 /* Under lww, the delete of a cache also takes the parts that its member has evicted. */
 static void
 delete_other_parts(ModelHost *host, const ModelKey *key)
@@ -286,7 +292,7 @@ on_before(void *context, const OrrTapCommand *command)
         run->count = 0;
         return;
     }
-    bool deletes = strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
+    bool deletes = is_delete(command);
 
     if (brings_past_deadline(command)) {
         delete_other_parts(host, run->operands->key);
@@ -387,7 +393,7 @@ take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand
         sim_model_record(&sight, &operand->effect, &after.data);
         sim_model_warm_after(&sight, &after.data, first_write);
     }
-    if (operand->effect.act == MODEL_DELETES) {
+    if (operand->effect.act == MODEL_DELETES || is_delete(command)) {
         delete_other_parts(host, operand->key);
     }
 }
