@@ -15,6 +15,13 @@ orr_forward_is_guest(const OrrNode *node, const OrrClient *client)
     return client == node->forward.guest;
 }
 
+void
+orr_forward_postpone(OrrNode *node, const char *error)
+{
+    orr_reply_error(node->reply, error);
+    node->forward.guest->waiting = ORR_CLIENT_WAITS_FOR_KEY;
+}
+
 static OrrClient *
 guest_of(OrrNode *node, int protocol, bool asking)
 {

@@ -4,6 +4,7 @@
 
 #include "lww/writers.h"
 #include "node/clients/command_util.h"
+#include "node/clients/forward.h"
 #include "node/clients/pipeline.h"
 #include "node/clients/transaction.h"
 #include "node/lww/inside.h"
@@ -125,6 +126,10 @@ waits_for_room(OrrNode *node, OrrClient *client)
 
     if (until == 0) {
         return false;
+    }
+    if (orr_forward_is_guest(node, client)) {
+        orr_forward_postpone(node, "TRYAGAIN This node waits for room");
+        return true;
     }
     client->park_until = until;
     waits = orr_client_park(node, client);

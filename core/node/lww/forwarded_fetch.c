@@ -1,5 +1,6 @@
 #include "node/lww/forwarded_fetch.h"
 
+#include "node/clients/forward.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -121,8 +122,7 @@ orr_forwarded_fetch_admit(OrrNode *node, GByteArray *question)
 
     if (fetch == NULL || (orr_reads_expect_answer(node, fetch->answered) &&
                           node->now.mono_ns - fetch->began_ns < orr_client_park_ns(node) / 2)) {
-        orr_reply_error(node->reply, "TRYAGAIN This node fetches a field that it has evicted");
-        node->forward.guest->waiting = ORR_CLIENT_WAITS_FOR_KEY; /* No statistic counts this. */
+        orr_forward_postpone(node, "TRYAGAIN This node fetches a field that it has evicted");
         return false;
     }
     orr_node_group_begin(node);

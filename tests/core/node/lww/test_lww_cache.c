@@ -140,6 +140,28 @@ test_delete_of_an_evicted_spread_hash(void)
     box_free(box);
 }
 
+/* Node 0 can evict nothing until it stops waiting for node 2. Node 1 forwards the writes. */
+static void
+test_a_forwarded_write_waits_for_room(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    settings.maxmemory = 1u << 20;
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box = box_new(2, 1, &settings);
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    isolate(box, 2);
+    for (int i = 0; i < 100; i++) {
+        g_autofree char *line = g_strdup_printf("HSET h%d b %010000d", i, 0);
+
+        T_STR_EQ(await(box, 1, line), "1");
+    }
+    box_free(box);
+}
+
 static void
 test_copy_replaces_evicted_fields(void)
 {
@@ -574,6 +596,7 @@ static const Test TESTS[] = {
     TEST(test_writes_to_evicted_keys_behind_a_cut),
     TEST(test_a_part_is_not_the_whole),
     TEST(test_delete_of_an_evicted_spread_hash),
+    TEST(test_a_forwarded_write_waits_for_room),
     TEST(test_copy_replaces_evicted_fields),
     TEST(test_new_expiry_reaches_evicted_fields),
     TEST(test_a_large_evicted_hash),
