@@ -155,7 +155,7 @@ orr_lww_remove_seen(OrrLww *lww, OrrNow now, OrrBytes seen)
         return ORR_OK;
     }
     orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, list_seen, names);
-    orr_lww_each(lww, names, orr_lww_remove, NULL);
+    orr_lww_each(lww, names, orr_lww_remove_but_expiry, NULL);
     return ORR_OK;
 }
 

@@ -614,6 +614,8 @@ bool orr_lww_purge(OrrLww *self, const OrrLwwName *hash, const Marks *writes, Ma
 bool orr_lww_unlink(OrrLww *self, const OrrLwwName *hash, const OrrRecord *record);
 bool orr_lww_is_purged(const OrrLww *self, const OrrLwwName *name, const OrrVersioned *value);
 bool orr_lww_remove_if_purged(OrrLww *self, const Item *item);
+/* Removes an item as a purge does, so that concurrent increments keep its expiry. */
+void orr_lww_remove_but_expiry(OrrLww *self, const Item *item, void *context);
 /* Removes the parts of an item that began within `marks`, a Marks. */
 void orr_lww_remove_old_part(OrrLww *self, const Item *item, void *marks);
 /* Removes an item, or the items of a key, now if a purge is about to. */

@@ -100,15 +100,22 @@ remove_but_shares(OrrLww *self, const Item *item, const OrrVersioned *rest)
     }
 }
 
+void
+orr_lww_remove_but_expiry(OrrLww *self, const Item *item, void *context)
+{
+    OrrVersioned rest = orr_lww_after(self, &item->value, UINT64_MAX);
+
+    (void)context;
+    remove_but_shares(self, item, &rest);
+}
+
 bool
 orr_lww_remove_if_purged(OrrLww *self, const Item *item)
 {
     if (!orr_lww_is_purged(self, &item->name, &item->value)) {
         return false;
     }
-    OrrVersioned rest = orr_lww_after(self, &item->value, UINT64_MAX);
-
-    remove_but_shares(self, item, &rest);
+    orr_lww_remove_but_expiry(self, item, NULL);
     return true;
 }
 

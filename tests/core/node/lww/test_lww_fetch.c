@@ -248,6 +248,27 @@ test_a_flush_takes_evicted_keys_with_concurrent_writes(void)
     box_free(box);
 }
 
+/* Node 1 removes an evicted counter for the flush of node 0, while node 2 adds to it. */
+static void
+test_an_increment_keeps_its_expiry_through_a_flush(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    (void)say(box, 1, "INCRBY n 50;EXPIRE n 900");
+    box_run(box, 4 * SECOND);
+    evict(box, 0, "n");
+    isolate(box, 2);
+    T_STR_EQ(say(box, 0, "FLUSHALL"), "OK");
+    T_STR_EQ(say(box, 2, "INCR n"), "51");
+    box_cut(box, 1, 2, false);
+    box_run(box, 3 * SECOND);
+    heal(box);
+
+    T_EVERYWHERE(box, "LWW READ ALL;GET n", "OK 1");
+    T_STR_EQ(say(box, 2, "PERSIST n"), "1");
+    box_free(box);
+}
+
 /* Node 0 has evicted the fields {b}1 and {b}2 of a spread hash that expires. Node 1 belongs to
  * the other shard, and forwards writes to node 0. Node 2 has all fields. */
 static void
@@ -291,6 +312,7 @@ test_a_forwarded_write_fetches_its_field(void)
 
 static const Test TESTS[] = {
     TEST(test_a_flush_takes_evicted_keys_with_concurrent_writes),
+    TEST(test_an_increment_keeps_its_expiry_through_a_flush),
     TEST(test_a_forwarded_write_fetches_its_field),
     TEST(test_an_evicted_counter_stays_expired),
     TEST(test_an_evicted_counter_stays_expired_without_a_fetch),
