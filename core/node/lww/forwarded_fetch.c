@@ -29,7 +29,10 @@ free_fetch(gpointer data)
 void
 orr_forwarded_fetch_clear(OrrNode *node)
 {
-    g_clear_pointer(&node->lww.inside->cache.fetches, g_ptr_array_unref);
+    if (node->lww.inside->cache.fetches != NULL) {
+        g_ptr_array_unref(node->lww.inside->cache.fetches);
+        node->lww.inside->cache.fetches = NULL;
+    }
 }
 
 static guint
