@@ -516,10 +516,11 @@ typedef struct OrrPublication {
 /* All messages that move slots or forward commands. The content of `body` is private to
  * the node. */
 typedef struct OrrMove {
-    uint64_t number;  /* of the transfer, the request, or the list of moving slots */
-    uint64_t index;   /* of the chunk, or the last slot of a range */
-    uint64_t version; /* MOVE_TAKE, MOVE_GIVEN: of the new claim */
-    uint64_t epoch;   /* the latest epoch of its shard that the sender knows */
+    uint64_t number; /* of the transfer, the request, or the list of moving slots */
+    uint64_t index;  /* of the chunk, or the last slot of a range */
+    uint64_t
+        version; /* MOVE_TAKE, MOVE_GIVEN: of the new claim; MOVE_CHUNK: the target's epoch */
+    uint64_t epoch; /* the latest epoch of its shard that the sender knows */
     uint16_t slot;
     uint8_t flags;
     uint8_t verdict;

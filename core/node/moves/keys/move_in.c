@@ -477,11 +477,22 @@ note_unfit_key(OrrNode *node, const OrrArrival *arrival)
     }
 }
 
+/* True if either shard has had another primary since the piece was sent. That one may have
+ * moved the keys again, and clients may have changed them here. */
+static bool
+is_of_earlier_epoch(const OrrNode *node, const OrrMember *peer, const OrrMove *piece)
+{
+    return piece->epoch < peer->shard->epoch ||
+           (piece->version != 0 && piece->version < orr_node_self(node)->shard->epoch);
+}
+
 void
 orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     OrrArrival *arrival = find_arrival(node, &peer->id, move->number);
-    OrrMoveVerdict verdict = admit(node, peer, move->slot);
+    OrrMoveVerdict verdict = arrival == NULL && is_of_earlier_epoch(node, peer, move)
+                                 ? ORR_MOVE_LATER
+                                 : admit(node, peer, move->slot);
 
     if (!orr_node_is_primary(node) || !orr_member_is_primary(peer)) {
         return;

@@ -172,7 +172,10 @@ send_frame(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 {
     OrrCellName first = orr_cell_name(g_ptr_array_index(transfer->cells, 0));
     OrrMove move = {.number = transfer->number, .index = transfer->sent++, .slot = first.slot};
+    const OrrShard *target = orr_members_shard(node->context.members, &transfer->shard);
 
+    /* Releases before 0.4.0 send no epoch of the target, and ignore it. */
+    move.version = target != NULL ? target->epoch : 0;
     move.body = take_frame(transfer);
     move.flags = (uint8_t)(ORR_CHUNK_SERVED | (transfer->replace ? ORR_CHUNK_REPLACE : 0u) |
                            (transfer->copy ? ORR_CHUNK_COPY : 0u));
