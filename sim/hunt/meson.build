@@ -10,6 +10,7 @@ sim_sources += files(
   'draw_owners.c',
   'draw_setup.c',
   'draw_shifting.c',
+  'draw_failback.c',
   'draw_founding.c',
   'draw_long_absence.c',
   'draw_mutation.c',

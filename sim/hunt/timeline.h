@@ -58,6 +58,10 @@ void sim_draw_strike(Timeline *self);
 /* draw_contention.c */
 void sim_draw_contention(Timeline *self);
 
+/* draw_failback.c: the cluster must have two shards, and a replica. */
+#define FAILBACK_TRAITS (HUNT_SHARDS | HUNT_REPLICAS)
+void sim_draw_failbacks(Timeline *self);
+
 /* draw_founding.c */
 void sim_draw_founding(Timeline *self);
 
