@@ -231,16 +231,18 @@ sim_model_has_mate_of_older_era(const ModelHost *host)
     return false;
 }
 
-void
-sim_model_return_to_older_era(const ModelHost *primary)
+bool
+sim_model_has_merging_mate(const ModelHost *host)
 {
-    for (uint32_t i = 0; i < primary->model->world->host_count; i++) {
-        ModelHost *mate = &primary->model->hosts[i];
+    for (uint32_t i = 0; i < host->model->world->host_count && !host->is_forgotten; i++) {
+        const ModelHost *mate = &host->model->hosts[i];
 
-        mate->has_led_behind |= mate->shard == primary->shard && !mate->is_forgotten &&
-                                sim_model_is_left_behind(mate);
+        if (mate->shard == host->shard && merges(mate) && !mate->is_forgotten &&
+            !sim_model_is_left_behind(mate)) {
+            return true;
+        }
     }
-    sim_model_ignore_keys(primary);
+    return false;
 }
 
 /* A member that was left behind has taken over with its writes. Or a target has returned, and

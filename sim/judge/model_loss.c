@@ -484,7 +484,7 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
     }
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         sim_model_has_mate_of_older_era(host)) {
-        sim_model_return_to_older_era(host);
+        sim_model_ignore_keys(host);
     }
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         shard->leader != host->host->index) {
@@ -604,8 +604,9 @@ sim_model_look(ModelHost *host)
     if (host->runs_lww) {
         note_rebuild(host);
         follow_force(host, &view, shard);
-        host->has_led_behind |=
-            view.serving && view.shard_epoch > shard->epoch && sim_model_is_left_behind(host);
+        host->has_led_behind |= sim_model_is_left_behind(host) &&
+                                ((view.serving && view.shard_epoch > shard->epoch) ||
+                                 sim_model_has_merging_mate(host));
         return view.serving;
     }
     shard->epoch = view.serving ? view.shard_epoch : shard->epoch;

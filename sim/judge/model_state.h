@@ -225,10 +225,10 @@ typedef struct ModelHost {
     bool died_in_purge;               /* Its next start may write the remaining deletes. */
     const SimHost *forgotten_only_by; /* NULL if several nodes have forgotten it */
     bool returned_behind; /* It was met again while it still ran lww, and its shard did not. */
-    bool has_led_behind; /* While it was left behind, it has won an election or restored lww. */
-    bool is_readmitted;  /* It is still forgotten, but a member takes its writes again. */
-    bool was_left_out;   /* a base was sought without it, after `leave` */
-    OrrTime forgotten_ns;   /* when the first node forgot it */
+    bool has_led_behind;  /* While it was left behind, its shard has taken its writes. */
+    bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
+    bool was_left_out;    /* a base was sought without it, after `leave` */
+    OrrTime forgotten_ns; /* when the first node forgot it */
     OrrTime forget_lost_ns; /* At this time that node booted without the tombstone. */
     bool is_blank;          /* it has started without any file, and has had no copy since */
     bool runs_lww;          /* at the last look */
@@ -405,8 +405,8 @@ bool sim_model_has_mate_of_older_era(const ModelHost *host);
 bool sim_model_has_unseen_writes(const ModelSight *sight);
 /* The data of both sides merge, so the model stops judging the keys of the host's shard. */
 void sim_model_ignore_keys(const ModelHost *host);
-/* The primary begins lww beside such a mate, whose further writes the model does not see. */
-void sim_model_return_to_older_era(const ModelHost *primary);
+/* True if the shard of this member runs lww again, and so takes its writes. */
+bool sim_model_has_merging_mate(const ModelHost *host);
 
 /* ---- model_warm.c */
 
