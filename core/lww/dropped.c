@@ -95,12 +95,41 @@ orr_lww_note_dropped(OrrLww *self, const Item *item)
     }
 }
 
+static Mark
+present_mark(const OrrLww *self)
+{
+    return MAX(orr_mark_of(&self->clock.last), (Mark)lww_wall_ms(self) << MARK_LOGICAL_BITS);
+}
+
+void
+orr_lww_note_cleared(OrrLww *self)
+{
+    if (self->dropped.has_removed_peer) {
+        self->dropped.cleared = present_mark(self);
+        for (guint i = 0; i < self->peers->len; i++) {
+            lww_peer_at(self, i)->has_cleared = true;
+        }
+    }
+}
+
+static bool
+has_missed_clearing(const OrrLww *self, const Item *item, const OrrWrite *write)
+{
+    if (orr_mark_of(&write->stamp) > self->dropped.cleared || item->digest != 0 ||
+        write->kind != ORR_WRITE_STRING) {
+        return false;
+    }
+    const Peer *writer = orr_lww_find_peer(self, &write->stamp.node);
+
+    return (writer == NULL || !writer->has_cleared) &&
+           !orr_marks_have(self->seen, &write->stamp);
+}
+
 /* A floor can have the marks of a fast clock that has been corrected since. */
 void
 orr_lww_assume_dropped(OrrLww *self, const Marks *floor)
 {
-    Mark now =
-        MAX(orr_mark_of(&self->clock.last), (Mark)lww_wall_ms(self) << MARK_LOGICAL_BITS);
+    Mark now = present_mark(self);
 
     for (guint i = 0; i < floor->len; i++) {
         self->dropped.until = MAX(self->dropped.until, MIN(orr_marks_at(floor, i)->mark, now));
@@ -122,8 +151,8 @@ is_late(const OrrLww *self, const OrrStamp *stamp, Mark deleted, bool finds_noth
            (writer == NULL || !orr_marks_cover(writer->confirmed, self->floor));
 }
 
-Mark
-orr_lww_missed_delete(const OrrLww *self, const Item *item, const OrrVersioned *news)
+static Mark
+missed_dropped_delete(const OrrLww *self, const Item *item, const OrrVersioned *news)
 {
     OrrStamp latest = orr_versioned_latest(&item->value);
     Mark deleted = last_dropped(self, &item->name);
@@ -141,4 +170,15 @@ orr_lww_missed_delete(const OrrLww *self, const Item *item, const OrrVersioned *
                  is_late(self, &share->stamp, deleted, true);
     }
     return found ? deleted : 0;
+}
+
+Mark
+orr_lww_missed_delete(const OrrLww *self, const Item *item, const OrrVersioned *news)
+{
+    Mark deleted = self->dropped.was_missed || self->some_absent
+                       ? missed_dropped_delete(self, item, news)
+                       : 0;
+
+    return deleted == 0 && has_missed_clearing(self, item, &news->write) ? self->dropped.cleared
+                                                                         : deleted;
 }

@@ -185,6 +185,7 @@ orr_lww_remove_some(OrrLww *lww, OrrNow now, OrrBytes token, OrrKeyspaceCursor *
         return ORR_MALFORMED;
     }
     lww->now = now;
+    orr_lww_note_cleared(lww);
     orr_lww_walk(lww, cursor, lww->batch_size, list_seen, names);
     orr_lww_each(lww, names, orr_lww_remove, NULL);
     return ORR_OK;

@@ -115,6 +115,7 @@ typedef struct Peer {
      * So their values are out of date, and a comparison replaces them. */
     Mark stale_until;
     Mark heard_mark;      /* Our hybrid clock stood here when it last missed no delete; or 0. */
+    bool has_cleared;     /* It was a member at `dropped.cleared`. */
     bool has_late_writes; /* It has lacked the floor, and had writes that are not here yet. */
     bool was_absent;      /* `stable` has once left it out */
     /* Both have seen the same operations, and yet their digests differ by this much. */
@@ -283,9 +284,10 @@ struct OrrLww {
     size_t batch_size; /* A step removes this many items, and a request names half as many. */
 
     struct {
-        Mark until;  /* Any item may have had a delete up to this mark. */
-        Mark *table; /* It has the later ones, by the hashes of their items; or NULL. */
-        Mark parted; /* No peer that was left out had a later `heard_mark`. */
+        Mark until;   /* Any item may have had a delete up to this mark. */
+        Mark *table;  /* It has the later ones, by the hashes of their items; or NULL. */
+        Mark parted;  /* No peer that was left out had a later `heard_mark`. */
+        Mark cleared; /* The members last emptied slots without a removed peer then; or 0. */
         bool has_removed_peer;
         bool was_missed; /* Some peer has lacked an operation of the floor. */
     } dropped;
@@ -600,6 +602,9 @@ void orr_lww_sweep(OrrLww *self);
 void orr_lww_note_outdated(OrrLww *self, Peer *peer, bool is_outdated);
 /* Call it before a delete or an expired value is dropped. */
 void orr_lww_note_dropped(OrrLww *self, const Item *item);
+/* The members empty slots for a move. A removed member may have other keys of these slots, such
+ * as the copies of a failed move, and no delete is left for them. */
+void orr_lww_note_cleared(OrrLww *self);
 /* Any operation of `floor` may have been a delete that was dropped without this process. */
 void orr_lww_assume_dropped(OrrLww *self, const Marks *floor);
 /* The latest time of a dropped delete that may conflict with `news`; 0 if there was none. */

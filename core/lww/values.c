@@ -552,9 +552,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
     list_conflicts(self, name, &result);
     list_shortened(self, name, won, lost);
-    if (self->dropped.was_missed || self->some_absent) {
-        list_missed_delete(self, item, news);
-    }
+    list_missed_delete(self, item, news);
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
     sequel.has_new_sum = has_new_sum(ours, &result);

@@ -5,6 +5,21 @@
 #include <orrery/members.h>
 #include <orrery/slotmap.h>
 
+/* The model notices a move only at the next use of the key. */
+static bool
+has_moved_in(const ModelHost *host, const ModelKey *key)
+{
+    for (uint32_t i = 0; i < host->model->world->host_count; i++) {
+        const SimHost *mate = host->model->hosts[i].host;
+
+        if (host->model->hosts[i].shard == host->shard && mate->node != NULL &&
+            orr_slotmap_owns(sim_host_slotmap(mate), key->slot, &mate->view.shard)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 sim_model_drop_bases(const ModelHost *host)
 {
@@ -13,7 +28,8 @@ sim_model_drop_bases(const ModelHost *host)
     for (guint i = 0; i < model->keys->len; i++) {
         ModelKey *key = g_ptr_array_index(model->keys, i);
 
-        key->is_adrift |= key->merges && key->tip->shard == host->shard;
+        key->is_adrift |=
+            key->merges && (key->tip->shard == host->shard || has_moved_in(host, key));
     }
 }
 

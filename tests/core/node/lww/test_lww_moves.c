@@ -135,6 +135,34 @@ test_a_forgotten_member_is_not_awaited(void)
     box_free(box);
 }
 
+/* Node 1 has the only copy of a failed move, and is forgotten. The key is deleted, and the slot
+ * moves after all. The copy returns with node 1, and the members list it. */
+static void
+test_the_copy_of_a_failed_move_is_a_late_write(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)say(box, 0, "SET {b}k old");
+    begin_move(box, ORR_RANGE_COPYING);
+    box_cut(box, 1, 3, true);
+    box_cut(box, 1, 5, true);
+    box_run(box, 100 * MS);
+    isolate(box, 1);
+    run(box, 15 * SECOND);
+    T_STR_EQ(say(box, 0, "DEL {b}k"), "1");
+    (void)say(box, 0, "CLUSTER FORGET %s", id_of(box, 1));
+    run(box, 2 * SECOND);
+    T_STR_EQ(order(box, 0, box_view(box, 3).role == ORR_ROLE_PRIMARY ? 3 : 5), "OK");
+    run(box, 3 * SECOND);
+    box_heal(box);
+    (void)say(box, 0, "CLUSTER MEET 10.0.0.2 %u", box->nodes[1].config.address.port);
+    box_run(box, 10 * SECOND);
+
+    T_STR_EQ(say(box, 3, "GET {b}k"), "old");
+    T_HAS(say(box, 3, "LWW CONFLICTS"), "late-write-over-dropped-delete");
+    box_free(box);
+}
+
 /* A slot that comes back has the data of the target, and nothing from its first stay. */
 static void
 test_a_slot_moves_back(void)
@@ -626,6 +654,7 @@ static const Test TESTS[] = {
     TEST(test_a_drained_member_lists_no_moved_key),
     TEST(test_a_move_waits_for_a_member),
     TEST(test_a_forgotten_member_is_not_awaited),
+    TEST(test_the_copy_of_a_failed_move_is_a_late_write),
     TEST(test_a_slot_moves_back),
     TEST(test_a_member_remembers_its_stop),
     TEST(test_a_member_waits_for_the_new_owner),
