@@ -189,6 +189,7 @@ def main():
         end_with_clients(node)
         crowd_with_syncs(work)
         forbidden(work)
+        end_children()  # A node that runs would write into the directory while it is removed.
 
 
 try:
