@@ -13,6 +13,7 @@ has_moved_in(const ModelHost *host, const ModelKey *key)
         const SimHost *mate = host->model->hosts[i].host;
 
         if (host->model->hosts[i].shard == host->shard && mate->node != NULL &&
+            sim_host_slotmap(mate) != NULL &&
             orr_slotmap_owns(sim_host_slotmap(mate), key->slot, &mate->view.shard)) {
             return true;
         }
