@@ -12,21 +12,23 @@ sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
 {
     unsigned step_ms = 2 * draw->timeout_ms + 500;
     unsigned begin_ms = draw->settle_ms + draw->alone_ms;
+    bool has_few_voters = (draw->traits & (HUNT_FEW_VOTERS | HUNT_ROUTINE)) == HUNT_FEW_VOTERS;
 
     draw->closed_ms = begin_ms + step_ms;
     /* A former primary may have been stopped before it had passed its vote on. The cluster
      * then refuses to forget it, so the operators start it before they try again. */
-    if (stops_leaver && (draw->traits & (HUNT_FEW_VOTERS | HUNT_ROUTINE)) == HUNT_FEW_VOTERS) {
+    if (stops_leaver && has_few_voters) {
         g_autofree char *leaver = sim_templates_expand(&draw->templates, "{leaver}");
         g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
 
         sim_draw_append(draw, "timeline", line);
-        /* TAKEOVER may have made it the only voter, unknown to the node that forgot it. */
-        if ((draw->traits & HUNT_TAKEOVER) != 0) {
-            g_ptr_array_add(closings, g_strdup("forget old ids on any accepting loss"));
-            g_ptr_array_add(closings, sim_templates_expand(&draw->templates,
-                                                           "failover {orphans} takeover"));
-        }
+    }
+    /* TAKEOVER may have made a node the only voter, unknown to the node that forgot it. */
+    if (has_few_voters && (draw->traits & HUNT_TAKEOVER) != 0 &&
+        (stops_leaver || (draw->traits & HUNT_REMOVED) != 0)) {
+        g_ptr_array_add(closings, g_strdup("forget old ids on any accepting loss"));
+        g_ptr_array_add(closings,
+                        sim_templates_expand(&draw->templates, "failover {orphans} takeover"));
     }
     /* A primary of a cache that lost its slots may have left its replica for another shard. */
     if ((draw->traits & (HUNT_CHANGES_SHARD | HUNT_CACHE)) ==
