@@ -3,8 +3,8 @@
 
 #include <orrery/slots.h>
 
-#define SIBLING_SIZE_MAX                                                                       \
-    (64u << 10) /* A larger field is sent unasked only if there is no other. */
+/* A larger field is sent unasked only if there is no other. */
+#define SIBLING_SIZE_MAX (64u << 10)
 #define SIBLING_BATCH 16u
 
 static OrrBytes

@@ -287,7 +287,7 @@ struct OrrLww {
         Mark until;   /* Any item may have had a delete up to this mark. */
         Mark *table;  /* It has the later ones, by the hashes of their items; or NULL. */
         Mark parted;  /* No peer that was left out had a later `heard_mark`. */
-        Mark cleared; /* The members last emptied slots without a removed peer then; or 0. */
+        Mark cleared; /* The members last emptied slots then, after a peer was removed; or 0. */
         bool has_removed_peer;
         bool was_missed; /* Some peer has lacked an operation of the floor. */
     } dropped;

@@ -518,8 +518,9 @@ typedef struct OrrPublication {
 typedef struct OrrMove {
     uint64_t number; /* of the transfer, the request, or the list of moving slots */
     uint64_t index;  /* of the chunk, or the last slot of a range */
-    uint64_t
-        version; /* MOVE_TAKE, MOVE_GIVEN: of the new claim; MOVE_CHUNK: the target's epoch */
+    /* In MOVE_TAKE and MOVE_GIVEN this is of the new claim. MOVE_CHUNK has the target's epoch.
+     */
+    uint64_t version;
     uint64_t epoch; /* the latest epoch of its shard that the sender knows */
     uint16_t slot;
     uint8_t flags;

@@ -154,8 +154,7 @@ void orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move,
                             OrrEffects *out);
 /* Runs the words of a FORWARD here; the answer is appended to `answer`. Returns its head. */
 OrrMove orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer);
-/* Has the other node repeat the command that is being admitted. No statistic counts the error.
- */
+/* The other node repeats a command that gets this error. No statistic counts it. */
 void orr_forward_postpone(OrrNode *node, const char *error);
 /* True for the client in whose name that is done. */
 bool orr_forward_is_guest(const OrrNode *node, const struct OrrClient *client);
