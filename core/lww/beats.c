@@ -509,6 +509,7 @@ meet_anew(OrrLww *self, Peer *peer, uint64_t incarnation)
     peer->pending_at = ORR_NEVER;
     peer->position = 0;
     peer->stale_until = 0;
+    peer->written_at_ack = 0;
     peer->request = 0;
     peer->clock_known = false;
     peer->knows_us = false;

@@ -76,20 +76,26 @@ orr_lww_has_room_for(const OrrLww *lww, OrrBytes key)
 static bool
 peer_has(const OrrLww *self, const Peer *peer, const OrrStamp *stamp)
 {
+    Mark received = orr_marks_get(self->seen, &peer->id, peer->incarnation);
+
     if (orr_lww_is_set(stamp) && peer->disk_failed && orr_lww_is_backed_by(self, peer)) {
         return orr_marks_have(peer->confirmed, stamp);
     }
-    if (!orr_lww_is_set(stamp) || orr_id_equal(&stamp->node, &peer->id) ||
+    if (orr_lww_is_set(stamp) && orr_id_equal(&stamp->node, &peer->id)) {
+        /* A fetch can bring a write before the earlier operations of its writer. */
+        return stamp->incarnation != peer->incarnation || orr_marks_have(self->seen, stamp);
+    }
+    if (!orr_lww_is_set(stamp) ||
         (orr_marks_have(self->floor, stamp) && orr_marks_have(self->stable, stamp)) ||
         orr_marks_have(peer->confirmed, stamp)) {
         return true;
     }
-    if (orr_marks_get(self->seen, &peer->id, peer->incarnation) <
-        orr_marks_get(peer->seen, &peer->id, peer->incarnation)) {
+    if (received < orr_marks_get(peer->seen, &peer->id, peer->incarnation)) {
         return false;
     }
-    return orr_lww_same_origin(stamp, &self->clock.last) ? peer->acked >= orr_mark_of(stamp)
-                                                         : orr_marks_have(peer->seen, stamp);
+    return orr_marks_have(peer->seen, stamp) ||
+           (orr_lww_same_origin(stamp, &self->clock.last) &&
+            peer->acked >= orr_mark_of(stamp) && received >= peer->written_at_ack);
 }
 
 static void

@@ -132,6 +132,7 @@ typedef struct Peer {
     OrrTime moved_at;      /* when `acked` changed, or sending began again */
     OrrTime lacks_at;      /* since when it has lacked some without progress; ORR_NEVER: none */
     /* its operations */
+    Mark written_at_ack; /* It had made those up to here at its last ACK. */
     bool needs_ack;
     bool ignored; /* some, since the last heartbeat to it */
 

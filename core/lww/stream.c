@@ -1,9 +1,10 @@
 /* The operations of this member on their way to the others, and theirs to it.
  *
  *     OPERATIONS   mark of the operation before | (mark | name | value) ...
- *     ACK          incarnation of the writer | mark | firm
+ *     ACK          incarnation of the writer | mark | firm | mark of the sender's last
+ * operation
  *
- * OPERATIONS without any asks for an ACK at once.
+ * OPERATIONS without any asks for an ACK at once. Earlier releases omit the last field of ACK.
  */
 #include "lww/member.h"
 
@@ -326,12 +327,14 @@ orr_lww_on_ack(OrrLww *self, Peer *peer, OrrLwwReader *reader)
     uint64_t incarnation = orr_get_number(reader);
     Mark acked = orr_get_number(reader);
     Mark firm = orr_get_number(reader);
+    Mark written = reader->rest.size > 0 ? orr_get_number(reader) : UINT64_MAX;
 
     if (reader->failed) {
         return ORR_MALFORMED;
     }
     orr_lww_raise_firm(self, firm);
     if (incarnation == self->clock.last.incarnation && acked >= peer->acked) {
+        peer->written_at_ack = written;
         orr_lww_acknowledge(self, peer, acked, false);
     }
     return ORR_OK;
@@ -353,6 +356,8 @@ orr_lww_send_acks(OrrLww *self)
             orr_put_number(self->message,
                            orr_marks_get(self->seen, &peer->id, peer->incarnation));
             orr_put_number(self->message, self->firm);
+            orr_put_number(self->message, orr_marks_get(self->seen, &self->config.self,
+                                                        self->clock.last.incarnation));
             orr_lww_send_message(self, peer);
         }
     }

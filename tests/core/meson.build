@@ -65,6 +65,7 @@ core_tests = {
     'merge',
     'reconcile',
     'lww',
+    'lww_evict',
     'lww_expiry',
     'lww_expiry_random',
     'lww_faults',

@@ -282,7 +282,7 @@ rig_run(Rig *rig, OrrTime ns)
 }
 
 /* Cuts the members below `first` off from the others, or heals. */
-static void
+static inline void
 rig_cut(Rig *rig, unsigned first, bool cut)
 {
     for (unsigned i = 0; i < rig->count; i++) {
