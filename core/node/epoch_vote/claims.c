@@ -51,15 +51,14 @@ obey(OrrNode *node, const OrrSlotsRecord *claims, size_t count, unsigned flags, 
     orr_gossip_shout(node->context.gossip, facts, changed, stored);
 }
 
-/* Two nodes that do not hear each other may both share out the slots of a dead one. So each
- * member has versions of its own for that: every nth, by its place among the n members. */
+/* Two nodes that do not hear each other may both claim the slots of a node that seems dead, or
+ * that node may claim them anew. So each member has versions of its own for that: every nth, by
+ * its place among the n members. */
 static void
 skip_to_own_version(OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    /* The last gifts of the dead node must lose, also if the voters have forgotten them. */
-    node->context.current_epoch += RIVAL_EPOCHS;
     do {
         (void)orr_election_new_epoch(node->election);
     } while (members->list[(node->context.current_epoch + 1) % members->count] !=
@@ -75,6 +74,10 @@ orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     bool outbids = orr_added_outbid_dead(node, claims, count);
 
     if (inherited) {
+        /* The last gifts of the dead node must lose, also if the voters have forgotten them. */
+        node->context.current_epoch += RIVAL_EPOCHS;
+    }
+    if (inherited || outbids) {
         skip_to_own_version(node);
     }
     if (!orr_election_judge_claims(node->election, claims, count,
