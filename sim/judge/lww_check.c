@@ -542,6 +542,10 @@ sim_lww_on_trace(SimHost *host, const OrrTrace *trace)
                              : sim_lww_returning_member(host, trace);
 
     if (index < world->host_count && sim_lww_is_used(world)) {
+        world->judge->lww->members[index].is_unaware =
+            index != host->index &&
+            (world->judge->lww->members[index].is_unaware ||
+             (forgets && !world->judge->lww->members[index].is_forgotten));
         world->judge->lww->members[index].is_forgotten = forgets;
         if (forgets) {
             world->judge->lww->members[index].forgotten_ns = world->now_ns;

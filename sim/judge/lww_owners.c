@@ -4,6 +4,16 @@
  * each node of another shard that has another map of slots. */
 #include "lww_state.h"
 
+/* A MEET ends a FORGET before a member that is cut off has heard of either. */
+static bool
+is_outsider(SimWorld *world, const SimHost *host, bool has_same_slots)
+{
+    LwwMember *member = &world->judge->lww->members[host->index];
+
+    member->is_unaware &= member->is_forgotten || !has_same_slots;
+    return member->is_forgotten || member->is_unaware;
+}
+
 static void
 check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
 {
@@ -11,11 +21,15 @@ check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
     const OrrNodeView *theirs = sim_host_view(other);
     uint64_t version;
 
-    if (theirs == NULL || ours->slots_digest == theirs->slots_digest ||
-        orr_id_equal(&ours->shard, &theirs->shard) ||
-        member->spec->cluster != other->spec->cluster ||
-        world->judge->lww->members[member->index].is_forgotten ||
-        world->judge->lww->members[other->index].is_forgotten) {
+    if (theirs == NULL || orr_id_equal(&ours->shard, &theirs->shard) ||
+        member->spec->cluster != other->spec->cluster) {
+        return;
+    }
+    bool has_same_slots = ours->slots_digest == theirs->slots_digest;
+    bool has_outsider = is_outsider(world, member, has_same_slots);
+
+    has_outsider |= is_outsider(world, other, has_same_slots);
+    if (has_same_slots || has_outsider) {
         return;
     }
     OrrSlotsRecord claim;

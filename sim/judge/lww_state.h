@@ -77,6 +77,7 @@ struct LwwMember {
     uint64_t conflicts; /* of its list, that were checked */
     OrrLwwView counted; /* its counters that are in SimLww */
     bool is_forgotten;
+    bool is_unaware; /* It has neither heard of its FORGET nor had the others' slots since. */
     OrrTime forgotten_ns; /* when it was last forgotten; or 0 */
     bool was_away;        /* Some peer has not heard it for lww-absent-max. */
     bool was_rebuilt;     /* in any life */
