@@ -43,37 +43,53 @@ orr_lww_first_increment(const OrrVersioned *value, const OrrCounterShare *share)
 }
 
 bool
-orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost,
-                        OrrVersioned *result)
+orr_lww_replace_shares(OrrLww *self, OrrVersioned *value, ShareTest is_replaced,
+                       const void *context)
 {
-    const Marks *seen =
-        result->share_count > 0 ? seen_by_evicting(self, &won->write.stamp.node) : NULL;
-    Mark written = orr_mark_of(&won->write.stamp);
-    GArray *shares = self->shares.evicted;
+    /* The shares of the value may be in this array already. */
+    GArray *shares = g_array_set_size(self->shares.evicted, (guint)value->share_count);
     bool changed = false;
 
-    /* The start of a new life has the mark of the delete before it, and replaces nothing more.
-     */
-    if (seen == NULL || (written == orr_mark_of(&lost->write.stamp) &&
-                         orr_id_equal(&won->write.stamp.node, &lost->write.stamp.node))) {
-        return false;
-    }
-    g_array_set_size(shares, 0);
-    for (size_t i = 0; i < result->share_count; i++) {
-        OrrCounterShare share = result->shares[i];
-        OrrStamp first = orr_lww_first_increment(result, &share);
+    for (size_t i = 0; i < value->share_count; i++) {
+        OrrCounterShare share = value->shares[i];
 
-        if (lww_counts(&share) && orr_lww_find_share(won, &share) == NULL &&
-            (orr_mark_of(&share.stamp) <= written ||
-             (orr_mark_of(&first) <= written && orr_marks_have(seen, &first)))) {
+        if (lww_counts(&share) && is_replaced(self, value, &share, context)) {
             share.known_count = share.count;
             share.known_sum = share.sum;
             changed = true;
         }
-        g_array_append_val(shares, share);
+        g_array_index(shares, OrrCounterShare, i) = share;
     }
-    orr_lww_lend_shares(shares, result);
+    orr_lww_lend_shares(shares, value);
     return changed;
+}
+
+static bool
+was_evicted(const OrrLww *self, const OrrVersioned *value, const OrrCounterShare *share,
+            const void *winner)
+{
+    const OrrVersioned *won = winner;
+    Mark written = orr_mark_of(&won->write.stamp);
+    OrrStamp first = orr_lww_first_increment(value, share);
+
+    return orr_lww_find_share(won, share) == NULL &&
+           (orr_mark_of(&share->stamp) <= written ||
+            (orr_mark_of(&first) <= written &&
+             orr_marks_have(seen_by_evicting(self, &won->write.stamp.node), &first)));
+}
+
+bool
+orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost,
+                        OrrVersioned *result)
+{
+    const OrrStamp *written = &won->write.stamp;
+    /* The start of a new life has the mark of the delete before it, and replaces nothing more.
+     */
+    bool starts_life = orr_mark_of(written) == orr_mark_of(&lost->write.stamp) &&
+                       orr_id_equal(&written->node, &lost->write.stamp.node);
+
+    return result->share_count > 0 && seen_by_evicting(self, &written->node) != NULL &&
+           !starts_life && orr_lww_replace_shares(self, result, was_evicted, won);
 }
 
 /* Blind writes. The rule above needs the writer's last heartbeat, which may be old or missing.
@@ -172,27 +188,22 @@ orr_lww_blind_in_all_slots_until(const OrrVersioned *value)
     return noted_until(value, NOTE_BLIND);
 }
 
+static bool
+precedes_blind_write(const OrrLww *self, const OrrVersioned *value,
+                     const OrrCounterShare *share, const void *side)
+{
+    (void)self;
+    (void)value;
+    return orr_mark_of(&share->stamp) <= orr_lww_blind_until(side) &&
+           orr_lww_find_share(side, share) == NULL;
+}
+
 void
 orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result)
 {
-    Mark until = orr_lww_blind_until(side);
-    GArray *shares = self->shares.evicted;
-
-    if (until == 0) {
-        return;
+    if (orr_lww_blind_until(side) != 0) {
+        (void)orr_lww_replace_shares(self, result, precedes_blind_write, side);
     }
-    g_array_set_size(shares, (guint)result->share_count); /* they may be there already */
-    for (size_t i = 0; i < result->share_count; i++) {
-        OrrCounterShare share = result->shares[i];
-
-        if (lww_counts(&share) && orr_mark_of(&share.stamp) <= until &&
-            orr_lww_find_share(side, &share) == NULL) {
-            share.known_count = share.count;
-            share.known_sum = share.sum;
-        }
-        g_array_index(shares, OrrCounterShare, i) = share;
-    }
-    orr_lww_lend_shares(shares, result);
 }
 
 /* A sum cannot be split. So if a member has added to a field both before the blind delete of
@@ -267,9 +278,10 @@ lacked_delete(const OrrLww *self, const Sums *sums, const OrrId *member)
 
 /* A member that had the field has deleted it in the same millisecond as the hash. */
 static bool
-spans_delete(const OrrLww *self, const Sums *sums, const OrrVersioned *field,
-             const OrrCounterShare *share)
+spans_delete(const OrrLww *self, const OrrVersioned *field, const OrrCounterShare *share,
+             const void *context)
 {
+    const Sums *sums = context;
     Mark until = orr_mark_of(&sums->write);
     OrrStamp first = orr_lww_first_increment(field, share);
 
@@ -285,7 +297,7 @@ static bool
 has_spanning_sum(const OrrLww *self, const Sums *sums, const OrrVersioned *field)
 {
     for (size_t i = 0; i < field->share_count && sums->seen != NULL; i++) {
-        if (spans_delete(self, sums, field, &field->shares[i])) {
+        if (spans_delete(self, field, &field->shares[i], sums)) {
             return true;
         }
     }
@@ -306,18 +318,8 @@ static void
 end_sum(OrrLww *self, const Item *field, void *sums)
 {
     OrrVersioned rest = field->value;
-    GArray *shares = g_array_set_size(self->shares.evicted, 0);
 
-    for (size_t i = 0; i < rest.share_count; i++) {
-        OrrCounterShare share = rest.shares[i];
-
-        if (spans_delete(self, sums, &field->value, &share)) {
-            share.known_count = share.count;
-            share.known_sum = share.sum;
-        }
-        g_array_append_val(shares, share);
-    }
-    orr_lww_lend_shares(shares, &rest);
+    (void)orr_lww_replace_shares(self, &rest, spans_delete, sums);
     orr_lww_pass_on(self, field, &rest);
 }
 

@@ -6,6 +6,12 @@
 
 /* Returns a stamp at or before the first increment of the share that a blind write may take. */
 OrrStamp orr_lww_first_increment(const OrrVersioned *value, const OrrCounterShare *share);
+typedef bool (*ShareTest)(const OrrLww *self, const OrrVersioned *value,
+                          const OrrCounterShare *share, const void *context);
+/* The increments of each share that passes the test no longer count in `value`. Returns false
+ * if there are none. The shares of `value` are valid until the next call. */
+bool orr_lww_replace_shares(OrrLww *self, OrrVersioned *value, ShareTest is_replaced,
+                            const void *context);
 /* `won` has the winning write of a merge. Replaces the increments in `result` that its writer
  * may have evicted. Returns false if there are none. */
 bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost,

@@ -119,6 +119,17 @@ orr_lww_remove_if_purged(OrrLww *self, const Item *item)
     return true;
 }
 
+static bool
+began_within(const OrrLww *self, const OrrVersioned *value, const OrrCounterShare *share,
+             const void *marks)
+{
+    OrrStamp first = orr_lww_first_increment(value, share);
+
+    (void)self;
+    orr_stamp_set_mark(&first, MAX(orr_mark_of(&first), 1));
+    return orr_marks_have(marks, &first);
+}
+
 /* A sum cannot be split, so it goes with its concurrent increments, as in blind.c. If a member
  * has deleted or replaced the item since, its write says exactly which increments stay. */
 void
@@ -126,25 +137,13 @@ orr_lww_remove_old_part(OrrLww *self, const Item *item, void *marks)
 {
     const OrrStamp *write = lww_part(&item->value, 0);
     OrrVersioned rest = item->value;
-    GArray *shares = g_array_set_size(self->shares.evicted, 0);
-    bool has_old_part = rest.write.kind == ORR_WRITE_STRING;
 
     if (orr_lww_is_set(write) && !orr_marks_have(marks, write)) {
         return;
     }
-    for (size_t i = 0; i < rest.share_count; i++) {
-        OrrCounterShare share = rest.shares[i];
-        OrrStamp first = orr_lww_first_increment(&rest, &share);
+    bool has_old_part = orr_lww_replace_shares(self, &rest, began_within, marks) ||
+                        rest.write.kind == ORR_WRITE_STRING;
 
-        orr_stamp_set_mark(&first, MAX(orr_mark_of(&first), 1));
-        if (lww_counts(&share) && orr_marks_have(marks, &first)) {
-            share.known_count = share.count;
-            share.known_sum = share.sum;
-            has_old_part = true;
-        }
-        g_array_append_val(shares, share);
-    }
-    orr_lww_lend_shares(shares, &rest);
     if (has_old_part && !orr_lww_remove_if_purged(self, item)) {
         remove_but_shares(self, item, &rest);
     }

@@ -269,7 +269,7 @@ sim_model_has_unseen_writes(const ModelSight *sight)
 {
     const ModelKey *key = sight->key;
 
-    return (key->unseen_writer != NULL && key->unseen_writer->has_led_behind) ||
+    return (key->unseen_writer != NULL && key->unseen_writer->wrote_behind) ||
            (sight->host->model->was_abandoned[key->slot] &&
             orr_slotmap_get(sim_host_slotmap(sight->host->host), key->slot).state ==
                 ORR_SLOT_IMPORTING);

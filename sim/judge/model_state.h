@@ -225,7 +225,7 @@ typedef struct ModelHost {
     bool died_in_purge;               /* Its next start may write the remaining deletes. */
     const SimHost *forgotten_only_by; /* NULL if several nodes have forgotten it */
     bool returned_behind; /* It was met again while it still ran lww, and its shard did not. */
-    bool has_led_behind;  /* While it was left behind, its shard has taken its writes. */
+    bool wrote_behind;    /* While it was left behind, its shard has taken its writes. */
     bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
     bool was_left_out;    /* a base was sought without it, after `leave` */
     OrrTime forgotten_ns; /* when the first node forgot it */
