@@ -17,12 +17,17 @@ typedef enum FrameType {
     FRAME_END = 3,   /* of a snapshot: count u64, trailer (log_node.h) */
     FRAME_VALUE = 4, /* of a state file: tag u8, bytes */
     /* In a log, a u64 says that all entries up to that one were on the disk, here and before.
-     * A u32 says that the snapshot of that generation was whole. */
+     * A u32 says that the snapshot of that generation was whole. A u64 and a zero byte say that
+     * the entries up to that one are older than FRAME_UNSYNCED_MAX_MS. */
     FRAME_STORED = 5,
     FRAME_VALUES =
         6,           /* of a state file: several that count together: tag u8, size u32, bytes */
     FRAME_BLOCK = 7, /* compressed records: block.h */
 } FrameType;
+
+#define FRAME_AGE_SIZE 9u
+/* The kernel writes everything back within 30 s, so an older entry is on the disk. */
+#define FRAME_UNSYNCED_MAX_MS 60000
 
 typedef struct FrameHeader {
     OrrFileKind kind;

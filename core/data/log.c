@@ -9,13 +9,27 @@
 /* A start syncs this many of the generations that it has read. An older one is synced unless
  * all starts since were killed at once. The host keeps each of these files open. */
 #define SYNCED_OLD_MAX 16u
-#define AT_ONCE 8u /* records read between looks at that */
+#define FIRST_BLOCK 4096u /* A power cut may take so many bytes together with the header. */
+#define AT_ONCE 8u        /* records read between looks at that */
 
 typedef enum SnapshotState {
     SNAPSHOT_NONE,
     SNAPSHOT_WRITING,
     SNAPSHOT_ENDING, /* Its last piece waits for a sync of the log, or is under way. */
 } SnapshotState;
+
+/* The entries up to `sequence` were written at that time or before. */
+typedef struct Moment {
+    uint64_t sequence;
+    OrrTime mono_ns;
+} Moment;
+
+typedef struct Ages {
+    Moment written;  /* This is the last flush. */
+    Moment ripening; /* This flush is the next to become old. */
+    OrrTime told_ns; /* The last entry of ages was written then. */
+    uint64_t old_until;
+} Ages;
 
 struct OrrLog {
     OrrId node;
@@ -39,6 +53,7 @@ struct OrrLog {
     uint64_t after_sequence; /* with which entry the log before it ends */
     FrameSyncs syncs;
     uint64_t marked; /* of what is stored, how far the log says so */
+    Ages ages;
     GByteArray *end; /* the payload of the snapshot's last entry */
     bool is_copy;    /* This generation began with other data. */
     uint32_t
@@ -255,6 +270,31 @@ put_mark(OrrLog *log)
     log->marked = log->syncs.stored;
     orr_store_u64(text, log->marked);
     orr_block_put_entry(&log->pending, FRAME_STORED, orr_bytes(text, sizeof text));
+}
+
+/* The times in records may be of another node, of a backlog, or of a clock that jumps. */
+void
+orr_log_tell_ages(OrrLog *log, OrrTime mono_ns)
+{
+    const OrrTime old_ns = mono_ns - FRAME_UNSYNCED_MAX_MS * ORR_NS_PER_MS;
+    Ages *ages = &log->ages;
+    uint8_t text[FRAME_AGE_SIZE] = {0};
+
+    if (log->marked >= log->first_sequence) {
+        return;
+    }
+    if (ages->ripening.sequence == 0 || ages->ripening.mono_ns <= old_ns) {
+        ages->old_until = MAX(ages->ripening.sequence,
+                              ages->written.mono_ns <= old_ns ? ages->written.sequence : 0);
+        ages->ripening = (Moment){log->pending.sequence, mono_ns};
+    }
+    /* The entry is repeated, since a power cut may take any of them. */
+    if (log->size < FIRST_BLOCK || mono_ns - ages->told_ns >= ORR_NS_PER_S) {
+        orr_store_u64(text, ages->old_until);
+        orr_block_put_entry(&log->pending, FRAME_STORED, orr_bytes(text, sizeof text));
+        ages->told_ns = mono_ns;
+    }
+    ages->written = (Moment){log->pending.sequence, mono_ns};
 }
 
 void

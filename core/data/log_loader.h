@@ -42,6 +42,7 @@ struct OrrLogLoader {
     OrrGroupParts parts;
     uint64_t begin; /* the first entry of the file */
     uint64_t mark;  /* up to which entry it says to be stored */
+    bool has_ages;  /* This log or an earlier one has told which entries are old. */
     Cut cut;
     size_t budget;
     uint64_t read; /* bytes, of all files */

@@ -25,6 +25,9 @@ void orr_log_end_snapshot(OrrLog *log, uint64_t end_op, OrrEffects *out);
 /* The loader passes the trailer to `sink`, with the context of its other sink, before it reads
  * the logs. */
 void orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink);
+/* Call it before a flush of new entries. While the log has no mark of a sync, it then says
+ * which entries are too old for a power cut to take. */
+void orr_log_tell_ages(OrrLog *log, OrrTime mono_ns);
 /* Returns the number of the last synced entry. The result is 0 until the beginning of the
  * present generation is synced, and the log before it. */
 uint64_t orr_log_synced_sequence(const OrrLog *log);

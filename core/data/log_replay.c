@@ -2,10 +2,6 @@
 #include "data/keyspace_replay.h"
 #include "data/log_loader.h"
 
-/* Writes that were not on the disk yet are of a short time: where no mark tells how far a log
- * was synced, what spans more than this was. The kernel writes everything back within 30 s. */
-#define UNSYNCED_MAX_MS 60000
-
 static const char *
 kind_name(OrrFileKind kind)
 {
@@ -61,6 +57,12 @@ mark_of(const FrameEntry *entry)
     return entry->type == FRAME_STORED && entry->payload.size == 8
                ? orr_load_u64(entry->payload.data)
                : 0;
+}
+
+static bool
+is_age(const FrameEntry *entry)
+{
+    return entry->type == FRAME_STORED && entry->payload.size == FRAME_AGE_SIZE;
 }
 
 static OrrStatus
@@ -131,6 +133,7 @@ take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
         return ORR_OK;
     case FRAME_STORED:
         self->mark = MAX(self->mark, mark_of(entry));
+        self->has_ages |= is_age(entry);
         return ORR_OK;
     case FRAME_END:
         if (self->on_trailer != NULL && entry->payload.size > 8) {
@@ -151,18 +154,37 @@ take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
 
 /* Damage that a power cut explains */
 
+/* The entries of a log say this about their age. */
+typedef struct Ages {
+    bool is_told; /* The node writes entries of ages. Otherwise the times of records must do. */
+    uint64_t old_until; /* The entries up to this one are older than FRAME_UNSYNCED_MAX_MS. */
+    int64_t first_ms;
+    int64_t last_ms;
+} Ages;
+
 static void
-note_time(const FrameEntry *entry, int64_t *first_ms, int64_t *last_ms)
+note_age(Ages *ages, const FrameEntry *entry)
 {
     OrrBytes rest = entry->payload;
     OrrRecord record;
 
-    if (entry->type == FRAME_BLOCK) {
-        *last_ms = orr_block_wall_ms(entry->payload);
+    if (is_age(entry)) {
+        ages->is_told = true;
+        ages->old_until = MAX(ages->old_until, orr_load_u64(entry->payload.data));
+    } else if (entry->type == FRAME_BLOCK) {
+        ages->last_ms = orr_block_wall_ms(entry->payload);
     } else if (entry->type == FRAME_RECORD && orr_record_next(&rest, &record) == ORR_OK) {
-        *last_ms = record.wall_ms;
+        ages->last_ms = record.wall_ms;
     }
-    *first_ms = *first_ms == 0 ? *last_ms : *first_ms;
+    ages->first_ms = ages->first_ms == 0 ? ages->last_ms : ages->first_ms;
+}
+
+/* True if the kernel must have written an entry that precedes those of `ages`. */
+static bool
+is_old(const Ages *ages, uint64_t sequence)
+{
+    return ages->is_told ? ages->old_until >= sequence
+                         : ages->last_ms - ages->first_ms >= FRAME_UNSYNCED_MAX_MS;
 }
 
 /* Blocks of a file reach the disk in any order, and its size before them: what was not synced
@@ -177,20 +199,19 @@ orr_replay_is_torn(const OrrLogLoader *self, FrameReader rest)
     const size_t from = rest.at;
     size_t to = 0;
     uint64_t mark = self->mark;
-    int64_t first_ms = 0;
-    int64_t last_ms = 0;
+    Ages ages = {.is_told = self->has_ages};
     FrameEntry entry;
 
     while (orr_frame_skip(&rest, &entry)) {
         to = to == 0 ? rest.at - entry.payload.size - FRAME_ENTRY_SIZE : to;
         mark = MAX(mark, mark_of(&entry));
-        note_time(&entry, &first_ms, &last_ms);
+        note_age(&ages, &entry);
     }
     if (mark >= self->begin) {
         return mark < missing;
     }
     to = to == 0 ? rest.content.size : to;
-    return orr_frame_has_hole(rest.content, from, to) && last_ms - first_ms < UNSYNCED_MAX_MS;
+    return orr_frame_has_hole(rest.content, from, to) && !is_old(&ages, missing);
 }
 
 /* Reads on in the present file. ORR_OK: it is over; ORR_AGAIN: the budget is */
@@ -236,16 +257,15 @@ orr_replay_follows_stored(const OrrLogLoader *self)
 {
     FrameReader reader = self->reader;
     FrameEntry entry;
-    int64_t first_ms = 0;
-    int64_t last_ms = 0;
+    Ages ages = {.is_told = self->has_ages};
 
     while (orr_frame_skip(&reader, &entry)) { /* A mark may follow a damaged entry. */
         if (mark_of(&entry) > self->result.sequence) {
             return true;
         }
-        note_time(&entry, &first_ms, &last_ms);
+        note_age(&ages, &entry);
     }
-    return last_ms - first_ms >= UNSYNCED_MAX_MS;
+    return is_old(&ages, self->result.sequence + 1);
 }
 
 uint32_t

@@ -141,6 +141,7 @@ flush_log(OrrNode *node, OrrEffects *out)
     if (orr_log_pending(node->data.log) == 0) {
         return;
     }
+    orr_log_tell_ages(node->data.log, node->now.mono_ns);
     if (always) {
         uint64_t op = orr_gate_next_op(node->gate);
 

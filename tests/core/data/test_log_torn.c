@@ -4,6 +4,8 @@
 #include "codec_rig.h"
 #include "disk_rig.h"
 
+#include "data/log_node.h"
+
 #include <orrery/orrery.h>
 
 #include <glib.h>
@@ -18,6 +20,7 @@ typedef struct Written {
     OrrLog *log;
     OrrKeyspace *keyspace;
     OrrEffects *effects;
+    OrrTime mono_ns; /* If it is not 0, the log tells the ages of its entries. */
 } Written;
 
 static RigCodec codec = {&sim_codecs, ORR_COMPRESSION_NO}; /* of all logs that are written */
@@ -45,6 +48,9 @@ write_one(Written *written, unsigned number, int64_t wall_ms, bool sync)
     rig_compress(written->log, codec);
     (void)orr_keyspace_apply(written->keyspace, &record);
     (void)orr_log_record(written->log, &record);
+    if (written->mono_ns != 0) {
+        orr_log_tell_ages(written->log, written->mono_ns);
+    }
     T_TRUE(orr_log_flush(written->log, number + 1, sync, written->effects));
     disk_perform_all(&written->disk, written->effects);
 }
@@ -197,6 +203,37 @@ test_logs_without_marks(void)
         T_EQ(recovery.records, 10);
         end(&written);
     }
+}
+
+/* Returns what recovery makes of zeros after the tenth write of a log that is never synced.
+ * Both clocks advance by a step at each write, and the monotonic one pauses before the last. */
+static OrrStatus
+recover_with_ages(int64_t wall_step_ms, OrrTime step_ns, OrrTime pause_ns)
+{
+    Written written;
+    OrrLogRecovery recovery;
+    OrrStatus status;
+
+    begin(&written);
+    for (unsigned i = 0; i < WRITES; i++) {
+        written.mono_ns += step_ns + (i == WRITES - 1 ? pause_ns : 0);
+        write_one(&written, i, 1000000 + i * wall_step_ms, false);
+        written.ends[i] = written.disk.content[ORR_FILE_LOG][1]->len;
+    }
+    memset(written.disk.content[ORR_FILE_LOG][1]->data + written.ends[9], 0, BLOCK);
+    status = recover(&written.disk, &recovery);
+    T_EQ(recovery.records, 10);
+    end(&written);
+    return status;
+}
+
+static void
+test_the_writer_tells_the_age_of_a_hole(void)
+{
+    T_EQ(recover_with_ages(5000, ORR_NS_PER_MS, 0), ORR_OK); /* A replica catches up. */
+    T_EQ(recover_with_ages(5000, ORR_NS_PER_S, 20 * ORR_NS_PER_S), ORR_OK);
+    T_EQ(recover_with_ages(0, ORR_NS_PER_MS, 61 * ORR_NS_PER_S), ORR_MALFORMED);
+    T_EQ(recover_with_ages(0, 5 * ORR_NS_PER_S, 0), ORR_MALFORMED);
 }
 
 /* The size of a file reaches the disk before its blocks: all of it may be zeros. */
@@ -411,11 +448,12 @@ test_idle_log_syncs_its_mark(void)
 }
 
 static const Test TESTS[] = {
-    TEST(test_any_block_may_be_torn),   TEST(test_a_torn_log_is_continued),
-    TEST(test_logs_without_marks),      TEST(test_a_log_of_zeros_is_empty),
-    TEST(test_the_right_file_is_named), TEST(test_the_log_before_is_missed),
-    TEST(test_state_with_a_hole),       TEST(test_the_same_with_compression),
-    TEST(test_idle_log_syncs_its_mark), TEST(test_damage_hides_no_mark),
+    TEST(test_any_block_may_be_torn),     TEST(test_a_torn_log_is_continued),
+    TEST(test_logs_without_marks),        TEST(test_the_writer_tells_the_age_of_a_hole),
+    TEST(test_a_log_of_zeros_is_empty),   TEST(test_the_right_file_is_named),
+    TEST(test_the_log_before_is_missed),  TEST(test_state_with_a_hole),
+    TEST(test_the_same_with_compression), TEST(test_idle_log_syncs_its_mark),
+    TEST(test_damage_hides_no_mark),
 };
 
 T_MAIN("torn logs", TESTS)
