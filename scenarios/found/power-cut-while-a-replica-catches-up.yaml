@@ -32,5 +32,6 @@ timeline:
   - 125s:   expect n2 answers PING -> PONG
 
 finally:
+  - no file was refused
   - all views agree
   - replicas converge

@@ -299,6 +299,7 @@ const SimHuntRow sim_hunt_expectations[] = {
            HUNT_MOVES_WAIT | HUNT_NEEDS_REPAIR | HUNT_REFUSALS),
     EXPECT(AFTER_MOVES "all requests of {probe} succeed for 1s", 0,
            HUNT_NEEDS_REPAIR | HUNT_REFUSALS),
+    EXPECT("finally: no file was refused", 0, HUNT_NEEDS_REPAIR),
     EXPECT("finally: replicas converge", 0, HUNT_NEEDS_REPAIR | HUNT_LWW),
     EXPECT("finally: replicas converge", HUNT_LWW, HUNT_NEEDS_REPAIR | HUNT_MAXMEMORY),
     EXPECT("finally: no key is outside its shard", 0, HUNT_MOVES_WAIT),

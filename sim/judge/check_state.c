@@ -426,6 +426,8 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
     case SIM_CHECK_REBALANCE_STATE:
     case SIM_CHECK_NO_STRAY_KEYS:
         return sim_check_movement_state(world, check, text, size);
+    case SIM_CHECK_NO_FILE_REFUSED:
+        return world->refusal[0] == '\0' || no(&why, "%s", world->refusal);
     case SIM_CHECK_WARMING_ENDED:
         return sim_warmers_are_done(world) || no(&why, "a tool still runs");
     case SIM_CHECK_MOVES_DONE:

@@ -84,6 +84,10 @@ const SimRow sim_grammar_checks[] = {
     {SIM_CHECK_WARMING_ENDED, C, "warming has ended",
      "Every `warm` has finished, was killed, or has refused the cluster's settings",
      "warming has ended", STATE, NULL},
+    {SIM_CHECK_NO_FILE_REFUSED, C, "no file was refused",
+     "No node has taken one of its files for damaged at a start. A crash or a power cut alone "
+     "must not cause that",
+     "no file was refused", STATE, NULL},
     {SIM_CHECK_SLOTS_HAVE_COPIES, C, "every slot has an owner and <count:count> replicas",
      "The same, and each owner has this number of live replicas",
      "every slot has an owner and 2 replicas", STATE, NULL},

@@ -129,6 +129,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_APP_BOUND,   /* [CHOICE: the sum] NAME [OF] BOUND */
     SIM_CHECK_MOVES_DONE,
     SIM_CHECK_WARMING_ENDED,
+    SIM_CHECK_NO_FILE_REFUSED,
     SIM_CHECK_REBALANCE_STATE, /* CHOICE (OrrRebalanceState) [VIEW] */
     SIM_CHECK_NO_STRAY_KEYS,
     SIM_CHECK_LWW_EQUAL,   /* [OF shard] */

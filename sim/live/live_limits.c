@@ -33,6 +33,7 @@ unseen_kind(SimSentenceKind check)
     case SIM_CHECK_EXPLAINED:
     case SIM_CHECK_RUNS:
     case SIM_CHECK_WARMING_ENDED:
+    case SIM_CHECK_NO_FILE_REFUSED:
         return "it needs simulated nodes";
     default:
         return sim_kind_is_of_rebalancing(check) ? "moves of processes are not recorded" : NULL;

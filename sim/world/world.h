@@ -163,6 +163,7 @@ struct SimWorld {
     SimHost *hosts;
     uint32_t host_count;
     OrrTime now_ns;
+    char refusal[256]; /* This says which file was first taken for damaged; or it is empty. */
     OrrTime origin_ns; /* the scenario's 0, once `begun` */
     OrrTime end_ns;    /* virtual; the run ends there */
     bool formed;

@@ -152,6 +152,20 @@ perform_ask(SimHost *host, const OrrEffect *effect)
     orr_reply_free(reply);
 }
 
+static void
+note_refusal(SimHost *host, const OrrTrace *trace)
+{
+    SimWorld *world = host->world;
+    bool refuses = trace->kind == ORR_TRACE_STATE_REFUSED ||
+                   (trace->kind == ORR_TRACE_NOTE &&
+                    g_str_has_prefix(trace->text, ORR_NOTE_GIVES_UP_FILES));
+
+    if (refuses && world->refusal[0] == '\0') {
+        g_snprintf(world->refusal, sizeof world->refusal, "%s: %s", host->spec->name,
+                   trace->text);
+    }
+}
+
 /* CLUSTER RESET HARD gives a node another id. */
 static void
 follow_id(SimHost *host, const OrrTrace *trace)
@@ -192,6 +206,7 @@ sim_host_perform(SimHost *host, OrrEffects *effects)
             host->stops_unconfirmed |=
                 effect->trace.kind == ORR_TRACE_NOTE &&
                 strcmp(effect->trace.text, ORR_NOTE_STOPS_UNCONFIRMED) == 0;
+            note_refusal(host, &effect->trace);
             /* orreryd exits, too. A program says so by its status. */
             if (effect->trace.kind == ORR_TRACE_STATE_REFUSED && host->node != NULL) {
                 sim_host_kill(host, false);

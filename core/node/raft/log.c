@@ -1,4 +1,5 @@
 /* log.c - the Raft machine in a node: its files, its frames, and its committed entries. */
+#include "node/base/notes.h"
 #include "node/raft/kind.h"
 
 #include "raft/founding.h"
@@ -259,7 +260,7 @@ static void
 pass_trace_on(OrrTrace trace, OrrEffects *out)
 {
     if (trace.kind == ORR_TRACE_STATE_REFUSED) {
-        g_autofree char *text = g_strdup_printf("gives up its files raft.*: %s", trace.text);
+        g_autofree char *text = g_strdup_printf(ORR_NOTE_GIVES_UP_FILES "%s", trace.text);
 
         trace.kind = ORR_TRACE_NOTE;
         trace.value = 1; /* The note is a warning. */
