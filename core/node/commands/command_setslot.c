@@ -526,6 +526,9 @@ orr_cluster_setslot(OrrCommandContext *context)
         orr_reply_error(context->reply, error);
     } else if (node->era.kind->moves_error != NULL && would_move(node, slot, word)) {
         orr_reply_error(context->reply, node->era.kind->moves_error);
+    } else if (node->era.change != NULL && node->era.change->is_due(node) &&
+               would_move(node, slot, word)) {
+        orr_reply_error(context->reply, "TRYAGAIN The shard is changing to replication lww");
     } else if (orr_ranges_reserve(node, slot)) {
         orr_reply_error(context->reply, orr_ranges_of_slot(node, slot)->imports
                                             ? "ERR Slot import in progress."

@@ -169,7 +169,8 @@ orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate)
     if (node->lww.machine != NULL || mate->era != self->era.number) {
         return;
     }
-    if (agrees && (mate->flags & ORR_ERA_PRIMARY) != 0 &&
+    /* The primary has closed all slots, and repeats its proposal until this node knows that. */
+    if (agrees && (mate->flags & ORR_ERA_PRIMARY) != 0 && !node->context.moves_keys &&
         orr_id_equal(&mate->id, &orr_node_self(node)->shard->primary)) {
         set_agreement(self, mate->id, node->context.data_epoch);
     } else if (!agrees && orr_id_equal(&mate->id, &self->agreed.primary)) {
@@ -191,7 +192,8 @@ may_have_missed_change(const OrrNode *node)
            successor != NULL && (successor->flags & ORR_ERA_PRIMARY) == 0;
 }
 
-/* The primary has not begun lww if this node has got async data that rule it out. */
+/* The primary has not begun lww if this node has got async data or open slots from it, which
+ * rule that out. What a successor gets after its election proves nothing. */
 static void
 update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
@@ -202,10 +204,11 @@ update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
     if (has_agreed(self) &&
         (orr_prepare_has_failed(node) ||
-         (orr_node_is_primary(node) ? moves_keys
+         (orr_node_is_primary(node) ? moves_keys && !self->agreed.is_binding
                                     : node->context.data_epoch != self->agreed.epoch))) {
         set_agreement(self, ORR_ID_NONE, 0);
     }
+    self->agreed.is_binding = has_agreed(self) && orr_node_is_primary(node);
     if (self->agreed.has_changed) {
         self->agreed.has_changed = false;
         orr_era_log(node);

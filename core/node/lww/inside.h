@@ -87,6 +87,7 @@ typedef struct OrrLwwInside {
         OrrId primary;    /* whose proposal this node has agreed to; or none */
         uint64_t epoch;   /* of this node's data at that time */
         bool has_changed; /* since the log got it */
+        bool is_binding;  /* This node was elected with the agreement, and must begin lww. */
     } agreed;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
     bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
