@@ -7,6 +7,8 @@
 
 #include "box.h"
 
+#include "node/internal.h"
+
 #include <orrery/lww.h>
 
 #define MS ORR_NS_PER_MS
@@ -100,12 +102,24 @@ heal(Box *box)
     box_run(box, 8 * SECOND);
 }
 
+/* A member that is cut off listens for a moment before it serves. */
+static inline void
+await_start(Box *box, size_t index)
+{
+    box_run(box, 50 * MS);
+    for (int i = 0;
+         i < 50 && box->nodes[index].node != NULL && box->nodes[index].node->era.is_listening;
+         i++) {
+        box_run(box, 10 * MS);
+    }
+}
+
 static inline void
 restart(Box *box, size_t index)
 {
     box_kill(box, index);
     box_boot(box, index);
-    box_run(box, 50 * MS);
+    await_start(box, index);
 }
 
 #endif

@@ -506,13 +506,21 @@ serves_undisturbed(const OrrNode *node)
            node->proposals.undecided->len == 0 && !watches_keys(node);
 }
 
+static bool
+awaits_start(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind)
+{
+    if (node->era.is_listening && kind != ORR_SLOT_NONE) {
+        return true;
+    }
+    return (node->era.is_listening || awaits_snapshot(node)) &&
+           (orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) != 0;
+}
+
 bool
 orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind,
                   bool asking)
 {
-    if (awaits_snapshot(node) &&
-        (orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) != 0 &&
-        orr_client_park(node, context->client)) {
+    if (awaits_start(node, context, kind) && orr_client_park(node, context->client)) {
         return false;
     }
     if (kind == ORR_SLOT_ONE && serves_undisturbed(node) &&

@@ -155,6 +155,7 @@ typedef struct OrrEraState {
     OrrWrites writes;
     bool is_catching_up; /* A restored member of lww has yet to fetch or store its data. */
     bool is_outdated;    /* A silent mate may have a later era than this member of lww. */
+    bool is_listening;   /* A member of lww has just started, and its commands wait. */
     bool announces_lww;  /* This primary is about to begin lww, and its probes say so. */
     /* NULL until this node, its files or another member of its shard name a second kind. */
     const OrrEraChange *change;

@@ -627,6 +627,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         self->was_blank = false;
         orr_era_log(node);
     }
+    orr_era_update_listening(node);
     orr_era_update_filling(node, out);
     if (was_lww && node->lww.machine == NULL) {
         orr_prepare_step(node); /* it may have followed against its wish */

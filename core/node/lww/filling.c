@@ -3,6 +3,8 @@
 #include "membership/staleness.h"
 #include "node/lww/inside.h"
 
+#define LISTEN_MAX_NS (500 * ORR_NS_PER_MS)
+
 bool
 orr_node_lww_lacks_data(const OrrNode *node)
 {
@@ -102,6 +104,36 @@ has_living_source(const OrrNode *node)
     return node->now.mono_ns - self->source_at < node->config.settings.node_timeout_ns;
 }
 
+/* A member from a snapshot of its disk, or from a disk that has lied about a sync, may have
+ * slots that have moved since. Only other nodes know, so it listens for a moment after its
+ * start. */
+void
+orr_era_update_listening(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+    const OrrMembers *members = node->context.members;
+    bool is_confirmed = orr_node_is_alone(node);
+
+    if (self->listens_until == 0) {
+        self->listens_until =
+            node->now.mono_ns + MIN(2 * orr_heartbeat_ns(&node->context), LISTEN_MAX_NS);
+    }
+    if (self->listens_until == ORR_NEVER) {
+        return;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        is_confirmed |=
+            members->list[i] != members->self && members->list[i]->probe.had_same_slots;
+    }
+    if (is_confirmed || node->lww.machine == NULL || node->now.mono_ns >= self->listens_until) {
+        self->listens_until = ORR_NEVER;
+    }
+    if (node->era.is_listening && self->listens_until == ORR_NEVER) {
+        orr_node_unpark(node);
+    }
+    node->era.is_listening = self->listens_until != ORR_NEVER;
+}
+
 /* A member without the data sends clients to one that has them, as long as there is one. */
 OrrWrites
 orr_era_decide_writes(const OrrNode *node, uint8_t flags)
@@ -117,7 +149,8 @@ orr_era_decide_writes(const OrrNode *node, uint8_t flags)
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }
     if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) || node->era.is_outdated ||
-        orr_restored_is_waiting(node) || orr_node_has_lost_peers(node)) {
+        orr_restored_is_waiting(node) || orr_node_has_lost_peers(node) ||
+        node->era.is_listening) {
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&

@@ -89,6 +89,9 @@ typedef struct OrrLwwInside {
         bool has_changed; /* since the log got it */
         bool is_binding;  /* This node was elected with the agreement, and must begin lww. */
     } agreed;
+    /* After its start, the member waits so long for a node with the same slots. This is 0
+     * before the first step, and ORR_NEVER after the wait. */
+    OrrTime listens_until;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
     bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
     bool is_drained;  /* A move has taken the last slots, and no others have begun to arrive. */
@@ -210,6 +213,7 @@ void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);
 void orr_era_sync(OrrNode *node, OrrEffects *out);
 
 /* filling.c */
+void orr_era_update_listening(OrrNode *node);
 /* Notices that this member may be from a backup, and clears `filling` once it has the data. */
 void orr_era_update_filling(OrrNode *node, OrrEffects *out);
 /* `flags` are those of this member's status. */

@@ -388,7 +388,7 @@ forget(OrrNode *node)
         orr_era_list_before_drop(node);
     }
     orr_quiesce_end(node);
-    node->era.is_outdated = false;
+    node->era.is_outdated = node->era.is_listening = false;
     orr_node_lww_free(node);
     orr_node_lww_configure(node);
     if (node->lww.inside != NULL) {

@@ -533,5 +533,5 @@ orr_node_lww_deadline(const OrrNode *node)
     if (node->lww.machine != NULL && node->lww.inside->flush_at != 0) {
         deadline = MIN(deadline, node->lww.inside->flush_at);
     }
-    return MIN(deadline, node->lww.inside->status_at);
+    return MIN(deadline, MIN(node->lww.inside->status_at, node->lww.inside->listens_until));
 }

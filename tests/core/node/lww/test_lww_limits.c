@@ -64,7 +64,7 @@ test_long_vectors_survive_restarts(void)
         }
     }
     box_boot(box, 1);
-    box_run(box, 50 * MS);
+    await_start(box, 1);
     T_EQ(machine_of(box, 1)->floor->len, 1001);
     T_STR_EQ(say(box, 1, "APPEND k w"), "2");
     heal(box);

@@ -91,7 +91,28 @@ test_conflicts_are_listed(void)
     box_free(box);
 }
 
-/* A member restarts while it is cut off, from its log or from a snapshot. It serves at once,
+static void
+test_commands_wait_while_a_started_member_listens(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    T_STR_EQ(say(box, 2, "INCR n"), "1");
+    box_kill(box, 2);
+    box_boot(box, 2);
+    box_run(box, 20 * MS);
+    T_STR_EQ(say(box, 2, "INCR n"), "2"); /* The other members have answered. */
+
+    isolate(box, 2);
+    box_kill(box, 2);
+    box_boot(box, 2);
+    box_run(box, 20 * MS);
+    T_STR_EQ(say(box, 2, "INCR n"), "");
+    box_run(box, 480 * MS);
+    T_STR_EQ(heard(box), "3");
+    box_free(box);
+}
+
+/* A member restarts while it is cut off, from its log or from a snapshot. It serves alone,
  * and its writes reach the others later. */
 static void
 test_writes_survive_restarts(void)
@@ -609,6 +630,7 @@ static const Test tests[] = {
     TEST(test_both_sides_merge),
     TEST(test_different_writes_merge),
     TEST(test_conflicts_are_listed),
+    TEST(test_commands_wait_while_a_started_member_listens),
     TEST(test_writes_survive_restarts),
     TEST(test_written_before_told),
     TEST(test_a_disk_fails_for_a_while),
