@@ -48,8 +48,12 @@ sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
     for (guint i = 0; i < closings->len; i++) {
         const char *command = closings->pdata[i];
         bool is_last_resort = g_str_has_suffix(command, " takeover");
-        bool is_repeated = !g_str_has_prefix(command, "restart") && !is_last_resort;
-        unsigned first_ms = begin_ms + (is_last_resort ? CLOSINGS - 1 : 1) * step_ms + i;
+        bool restarts = g_str_has_prefix(command, "restart");
+        bool is_repeated = !restarts && !is_last_resort;
+        /* Restarted nodes must have met again before the operators stop one of them. */
+        unsigned first_ms =
+            begin_ms + i +
+            (restarts ? step_ms / 2 : (is_last_resort ? CLOSINGS - 1 : 1) * step_ms);
         unsigned last_ms = first_ms + (is_repeated ? (CLOSINGS - 1) * step_ms : 0);
         /* A plan that waits for earlier ones may begin seconds after the faults have ended. */
         unsigned late_ms = g_str_has_prefix(command, "rebalance") ? 3 * step_ms : 0;
