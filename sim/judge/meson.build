@@ -34,6 +34,7 @@ sim_sources += files(
   'model_deadline.c',
   'model_flush.c',
   'model_forget.c',
+  'model_ledger.c',
   'model_loss.c',
   'model_lww.c',
   'model_merge.c',

@@ -445,6 +445,11 @@ void sim_model_risk_shard(const ModelHost *host, const OrrId *shard);
  */
 void sim_model_note_added(const ModelHost *host, uint16_t slot);
 ModelRisk sim_model_risk(const ModelWrite *write);
+
+/* ---- model_ledger.c */
+
+/* A member of lww that goes to another shard lists the writes that only it had. */
+void sim_model_risk_listed_writes(const ModelHost *host);
 /* Fails for a lost write that a ledger should list, and none does. */
 void sim_model_check_ledgers(SimModel *model);
 
