@@ -182,6 +182,14 @@ orr_lww_blind_until(const OrrVersioned *value)
     return MAX(noted_until(value, NOTE_BLIND), noted_until(value, NOTE_BLIND_IN_SLOT));
 }
 
+bool
+orr_lww_may_have_evicted(const OrrLww *self, const OrrVersioned *won, const OrrStamp *lost)
+{
+    return orr_lww_blind_until(won) >= orr_mark_of(lost) ||
+           (!orr_lww_is_set(&won->write.replaced) &&
+            seen_by_evicting(self, &won->write.stamp.node) != NULL);
+}
+
 Mark
 orr_lww_blind_in_all_slots_until(const OrrVersioned *value)
 {

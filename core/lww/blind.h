@@ -27,6 +27,9 @@ OrrVersioned orr_lww_note_replaced_string(OrrLww *self, const Item *item, const 
                                           const OrrVersioned *value);
 /* The latest mark of such a note; 0 if there is none. */
 Mark orr_lww_blind_until(const OrrVersioned *value);
+/* True if a writer of `won` may have had the earlier write `lost`, and evicted it. */
+bool orr_lww_may_have_evicted(const OrrLww *self, const OrrVersioned *won,
+                              const OrrStamp *lost);
 /* The writer cannot know in which slots a spread hash had fields. So its delete in the slot of
  * the name stands for all. */
 bool orr_lww_stands_for_all_slots(const OrrLww *self, const OrrLwwName *head);

@@ -265,12 +265,15 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
 
     if (verdict != NULL && is_conflict(self, verdict, &result->write)) {
         list(self, name,
-             (OrrConflict){.lost = side_of(&verdict->lost),
-                           .won = side_of(&result->write),
-                           .reason = verdict->reason,
-                           .certain = verdict->first_won
-                                          ? !may_have_dropped_delete(self, &verdict->lost.stamp)
-                                          : !may_lack_delete(self)});
+             (OrrConflict){
+                 .lost = side_of(&verdict->lost),
+                 .won = side_of(&result->write),
+                 .reason = verdict->reason,
+                 .certain =
+                     verdict->first_won
+                         ? !may_have_dropped_delete(self, &verdict->lost.stamp) &&
+                               !orr_lww_may_have_evicted(self, result, &verdict->lost.stamp)
+                         : !may_lack_delete(self)});
     }
     if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
         list_hidden_increments(self, name, result);
