@@ -162,6 +162,28 @@ may_end_with_evicted(const Item *item, unsigned index)
     return false;
 }
 
+/* A member of a cache that has the expiry of a hash and none of its fields takes these for
+ * evicted. Its new field replaces them, also if they were only overtaken by that expiry. */
+static bool
+may_be_overtaken(const Item *item, unsigned index)
+{
+    const ModelWindow *window = item->window;
+
+    for (unsigned expiry = index + 1;
+         window->is_cache && item->name->size > 0 && expiry < window->count; expiry++) {
+        for (unsigned i = expiry + 1; i < window->count; i++) {
+            const ModelWrite *write = window->writes[i];
+
+            if (window->writes[expiry]->after.deadline_ms != 0 && knew(window, expiry, index) &&
+                knew(window, i, expiry) && !knew(window, i, index) &&
+                write->before.count == 0 && write->after.type == MODEL_HASH) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* In a cache the delete of a whole hash takes its old fields at once. A repair may bring that
  * part of a RENAME before the new fields. */
 static bool
@@ -217,7 +239,7 @@ find_fate(Item *item, unsigned index)
 
     if (deadline_ms != INT64_MAX || is_evicted || may_be_forgotten(item, index) ||
         may_end_with_evicted(item, index) || may_precede_blind_delete(window, index) ||
-        may_span_blind_delete(item, index)) {
+        may_span_blind_delete(item, index) || may_be_overtaken(item, index)) {
         item->may_go |= bit(index);
     }
     if (index == 0 && window->sight->key->has_counted) {
