@@ -62,7 +62,8 @@ orr_era_update_filling(OrrNode *node, OrrEffects *out)
     node->era.is_catching_up =
         self->may_be_restored || (node->era.is_catching_up && self->sync_op != 0);
     if (!(self->filling || self->may_be_restored) || self->was_forgotten || self->doubts_era ||
-        orr_lww_awaits_log(node) || may_have_old_slots(node) || orr_restored_is_waiting(node)) {
+        orr_lww_awaits_log(node) || may_have_old_slots(node) || orr_restored_is_waiting(node) ||
+        orr_node_has_lost_peers(node)) {
         return;
     }
     for (size_t i = 0; orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
