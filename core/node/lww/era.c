@@ -192,6 +192,22 @@ may_have_missed_change(const OrrNode *node)
            successor != NULL && (successor->flags & ORR_ERA_PRIMARY) == 0;
 }
 
+/* An epoch without records proves nothing: its primary may have been bound by the agreement. */
+static bool
+has_other_data(const OrrNode *node)
+{
+    const OrrLineage *lineage = orr_replication_lineage(node->replication);
+    uint64_t agreed_in = node->lww.inside->agreed.epoch;
+
+    for (size_t i = 0; i < lineage->count; i++) {
+        if (lineage->histories[i].epoch > agreed_in &&
+            lineage->histories[i].start_offset < lineage->offset) {
+            return true;
+        }
+    }
+    return node->context.data_epoch < agreed_in;
+}
+
 /* The primary has not begun lww if this node has got async data or open slots from it, which
  * rule that out. What a successor gets after its election proves nothing. */
 static void
@@ -202,10 +218,9 @@ update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
     if (!has_agreed(self) && may_have_missed_change(node) && !orr_prepare_has_failed(node)) {
         set_agreement(self, orr_node_self(node)->shard->primary, node->context.data_epoch);
     }
-    if (has_agreed(self) &&
-        (orr_prepare_has_failed(node) ||
-         (orr_node_is_primary(node) ? moves_keys && !self->agreed.is_binding
-                                    : node->context.data_epoch != self->agreed.epoch))) {
+    if (has_agreed(self) && (orr_prepare_has_failed(node) ||
+                             (orr_node_is_primary(node) ? moves_keys && !self->agreed.is_binding
+                                                        : has_other_data(node)))) {
         set_agreement(self, ORR_ID_NONE, 0);
     }
     self->agreed.is_binding = has_agreed(self) && orr_node_is_primary(node);
