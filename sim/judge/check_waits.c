@@ -34,14 +34,30 @@ static const char *const REASONS_OF_ABSENCE[] = {
     NULL,
 };
 
-/* The old id of a node that has lost its disk counts, too. */
+/* Without a majority, nobody declares the old id of a node that has lost its disk failed. */
+static bool
+knows_old_id(const SimHost *host)
+{
+    OrrMemberView member;
+
+    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
+        if (member.state != ORR_MEMBER_FORGOTTEN &&
+            sim_roster_index(host->world->names, SIM_ROSTER_NODE, &member.id) >=
+                host->world->host_count) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 is_member_down(SimWorld *world)
 {
     for (uint32_t i = 0; i < world->host_count; i++) {
         SimHost *host = &world->hosts[i];
 
-        if (sim_host_runs(host) ? fresh_view(host)->failed_count > 0 : host->boots > 0) {
+        if (sim_host_runs(host) ? fresh_view(host)->failed_count > 0 || knows_old_id(host)
+                                : host->boots > 0) {
             return true;
         }
     }
