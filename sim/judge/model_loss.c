@@ -370,6 +370,10 @@ risk_last_writes(ModelHost *host, ModelRisk risk)
             write->at_ns >= host->joined_ns && write->number > progress_of(host, write->host) &&
             !is_old(host, write)) {
             write->risk = MAX(write->risk, risk);
+            /* The old primary may have begun lww with this write, and still has it. */
+            if (risk == MODEL_AT_RISK && write->key->merges) {
+                write->key->is_marked = write->key->has_async_rest = true;
+            }
         }
     }
 }

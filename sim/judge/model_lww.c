@@ -633,7 +633,9 @@ static bool
 has_async_rest(const ModelKey *key, const ModelHost *first)
 {
     const ModelWrite *last = model_write_at(key->writes, key->writes->len - 1);
-    bool is_at_old_primary = last->host == first->host->index && first->died_ns < last->at_ns;
+    bool is_at_old_primary =
+        last->host == first->host->index &&
+        (first->died_ns < last->at_ns || first->lww_since_ns < first->died_ns);
 
     return (last->undone || is_at_old_primary) && last->risk == MODEL_AT_RISK && !last->merges;
 }
