@@ -111,13 +111,7 @@ update_promise(OrrNode *node, OrrEffects *out)
     }
 }
 
-/* The agreement to begin lww */
-
-static bool
-has_agreed(const OrrLwwInside *self)
-{
-    return !orr_id_is_none(&self->agreed.primary);
-}
+/* The duty to begin lww */
 
 /* True if this node has lost its files or come from another shard, was set to lww then, and a
  * mate whose status it lacks may run lww. Its async writes would lose against all writes of
@@ -147,88 +141,8 @@ bool
 orr_node_lww_must_begin(const OrrNode *node)
 {
     return node->lww.inside != NULL &&
-           (has_agreed(node->lww.inside) || node->lww.inside->begins_alone ||
+           (orr_era_has_agreed(node->lww.inside) || node->lww.inside->begins_alone ||
             (may_have_lost_era(node) && !may_convert(node)));
-}
-
-static void
-set_agreement(OrrLwwInside *self, OrrId primary, uint64_t epoch)
-{
-    self->agreed.has_changed |=
-        !orr_id_equal(&primary, &self->agreed.primary) || epoch != self->agreed.epoch;
-    self->agreed.primary = primary;
-    self->agreed.epoch = epoch;
-}
-
-void
-orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate)
-{
-    OrrLwwInside *self = node->lww.inside;
-    bool agrees = (mate->flags & ORR_ERA_AGREES) != 0;
-
-    if (node->lww.machine != NULL || mate->era != self->era.number) {
-        return;
-    }
-    /* The primary has closed all slots, and repeats its proposal until this node knows that. */
-    if (agrees && (mate->flags & ORR_ERA_PRIMARY) != 0 && !node->context.moves_keys &&
-        orr_id_equal(&mate->id, &orr_node_self(node)->shard->primary)) {
-        set_agreement(self, mate->id, node->context.data_epoch);
-    } else if (!agrees && orr_id_equal(&mate->id, &self->agreed.primary)) {
-        set_agreement(self, ORR_ID_NONE, 0);
-    } else if (agrees && self->proposal == 0 && orr_node_is_primary(node)) {
-        mate->told_incarnation = 0; /* it has missed the end of the proposal */
-    }
-}
-
-/* The successor of a primary that has proposed the change may complete it. So the former
- * primary is bound as if it had agreed, until it has the status of that successor. */
-static bool
-may_have_missed_change(const OrrNode *node)
-{
-    const OrrShard *shard = orr_node_self(node)->shard;
-    const OrrLwwMate *successor = orr_node_lww_mate(node, &shard->primary);
-
-    return node->lww.inside->has_proposed && node->context.data_epoch < shard->since &&
-           successor != NULL && (successor->flags & ORR_ERA_PRIMARY) == 0;
-}
-
-/* An epoch without records proves nothing: its primary may have been bound by the agreement. */
-static bool
-has_other_data(const OrrNode *node)
-{
-    const OrrLineage *lineage = orr_replication_lineage(node->replication);
-    uint64_t agreed_in = node->lww.inside->agreed.epoch;
-
-    for (size_t i = 0; i < lineage->count; i++) {
-        if (lineage->histories[i].epoch > agreed_in &&
-            lineage->histories[i].start_offset < lineage->offset) {
-            return true;
-        }
-    }
-    return node->context.data_epoch < agreed_in;
-}
-
-/* The primary has not begun lww if this node has got async data or open slots from it, which
- * rule that out. What a successor gets after its election proves nothing. */
-static void
-update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
-{
-    OrrLwwInside *self = node->lww.inside;
-
-    if (!has_agreed(self) && may_have_missed_change(node) && !orr_prepare_has_failed(node)) {
-        set_agreement(self, orr_node_self(node)->shard->primary, node->context.data_epoch);
-    }
-    if (has_agreed(self) && (orr_prepare_has_failed(node) ||
-                             (orr_node_is_primary(node) ? moves_keys && !self->agreed.is_binding
-                                                        : has_other_data(node)))) {
-        set_agreement(self, ORR_ID_NONE, 0);
-    }
-    self->agreed.is_binding = has_agreed(self) && orr_node_is_primary(node);
-    if (self->agreed.has_changed) {
-        self->agreed.has_changed = false;
-        orr_era_log(node);
-        orr_era_sync(node, out);
-    }
 }
 
 /* True if the change to lww waits for a mate that cannot agree. */
@@ -241,7 +155,7 @@ awaits_upgrade(const OrrNode *node)
 
 /* `proposal` is that of the last step, or 0. Returns why the change waits, or NULL. */
 static const char *
-propose(OrrNode *node, uint64_t proposal)
+propose(OrrNode *node, uint64_t proposal, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
 
@@ -253,6 +167,7 @@ propose(OrrNode *node, uint64_t proposal)
             if (!self->has_proposed) {
                 self->has_proposed = true;
                 orr_era_log(node);
+                orr_era_sync(node, out);
             }
             return "a member has yet to agree";
         }
@@ -264,7 +179,7 @@ static uint8_t
 own_flags(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
-    bool agrees = self->proposal != 0 || (has_agreed(self) && !node->data.disk_failed);
+    bool agrees = self->proposal != 0 || (orr_era_has_agreed(self) && !node->data.disk_failed);
     bool is_quiet = self->promised && self->recall == 0 && !orr_node_is_primary(node);
     /* A primary of an earlier release waits for a member that converts. */
     bool converts = orr_prepare_obstacle(node) != NULL || awaits_upgrade(node);
@@ -451,7 +366,7 @@ begin_era(OrrNode *node, OrrEffects *out)
     era.number++;
     if (orr_era_is_lww(&era)) {
         orr_replication_flush(node->replication, node->now, out);
-        era.epoch = has_agreed(self) ? self->agreed.epoch : node->context.data_epoch;
+        era.epoch = orr_era_has_agreed(self) ? self->agreed.epoch : node->context.data_epoch;
         era.offset = orr_replication_offset(node->replication);
     }
     enter(node, &era, out);
@@ -464,7 +379,7 @@ static bool
 may_have_other_history(const OrrNode *node)
 {
     return !orr_node_is_primary(node) && node->context.in_sync_ns < 0 &&
-           !has_agreed(node->lww.inside) && !node->lww.inside->has_proposed;
+           !orr_era_has_agreed(node->lww.inside) && !node->lww.inside->has_proposed;
 }
 
 /* A member that has followed its shard before misses a change only while it is forgotten.
@@ -474,8 +389,8 @@ has_missed_change(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
 
-    return (node->context.data_epoch > 0 || self->era.number > 0) && !has_agreed(self) &&
-           !self->has_proposed;
+    return (node->context.data_epoch > 0 || self->era.number > 0) &&
+           !orr_era_has_agreed(self) && !self->has_proposed;
 }
 
 /* An era with epoch 0 was begun alone by an empty node, whose writes must merge with the old
@@ -538,6 +453,7 @@ may_begin_era(OrrNode *node, OrrEffects *out)
         self->obstacle = "the slots are being stored";
         return false;
     }
+    self->asked_in = orr_node_self(node)->shard->epoch;
     if (self->allowed != next.era.number &&
         orr_map_propose(node, &next, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         self->obstacle = "the cluster has not agreed to the change";
@@ -577,9 +493,11 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
         if (may_convert(node)) {
             follow_era(node, out);
         }
-    } else if (orr_node_is_primary(node) && has_agreed(self)) {
-        if (has_predecessor_stopped(node) && may_convert(node) &&
-            orr_prepare_obstacle(node) == NULL && may_begin_era(node, out)) {
+    } else if (orr_node_is_primary(node) && orr_era_has_agreed(self)) {
+        /* A primary that has lost its last writes hands over to a replica that has them. */
+        if (node->role.ready && !node->role.behind && has_predecessor_stopped(node) &&
+            may_convert(node) && orr_prepare_obstacle(node) == NULL &&
+            may_begin_era(node, out)) {
             begin_era(node, out);
         }
     } else if (self->begins_alone) {
@@ -599,7 +517,7 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             return;
         }
         if (self->obstacle == NULL && may_begin_era(node, out) && !is_lww) {
-            self->obstacle = propose(node, proposal);
+            self->obstacle = propose(node, proposal, out);
         }
         if (self->obstacle == NULL) {
             begin_era(node, out);
@@ -636,7 +554,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         orr_node_drop_strays(node, out);
     }
     orr_prepare_step(node);
-    update_agreement(node, moves_keys, out);
+    orr_era_update_agreement(node, moves_keys, out);
     change_if_due(node, moves_keys, out);
     if (self->was_blank && orr_node_leads(node) && !may_have_lost_era(node)) {
         self->was_blank = false;

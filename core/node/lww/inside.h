@@ -3,6 +3,7 @@
  *   kind.c      the tables through which the lower layers reach all this
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
+ *   agreement.c  the members that must complete that change
  *   filling.c   a member fetches the data of its shard
  *   status.c    the message in which members tell each other their era
  *   announce.c  the other shards hear of a change to lww
@@ -89,6 +90,8 @@ typedef struct OrrLwwInside {
         bool has_changed; /* since the log got it */
         bool is_binding;  /* This node was elected with the agreement, and must begin lww. */
     } agreed;
+    uint64_t asked_in;   /* This process has last asked for the next era in that epoch. */
+    uint64_t last_epoch; /* The shard had this epoch in the last step. */
     /* After its start, the member waits so long for a node with the same slots. This is 0
      * before the first step, and ORR_NEVER after the wait. */
     OrrTime listens_until;
@@ -207,9 +210,18 @@ OrrLwwMate *orr_node_lww_mate(const OrrNode *node, const OrrId *id);
  * that removes it. */
 bool orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text);
 
-/* era.c */
+/* agreement.c */
+static inline bool
+orr_era_has_agreed(const OrrLwwInside *self)
+{
+    return !orr_id_is_none(&self->agreed.primary);
+}
+
+void orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out);
 /* A status of the mate has arrived, and may begin or end an agreement to change to lww. */
 void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);
+
+/* era.c */
 void orr_era_sync(OrrNode *node, OrrEffects *out);
 
 /* filling.c */

@@ -1,5 +1,6 @@
 # Every member of a shard takes writes.
 core_sources += files(
+  'agreement.c',
   'cache.c',
   'client_lww.c',
   'client_reads.c',

@@ -1,0 +1,143 @@
+/* A member whose shard may have begun lww must not serve async writes. It holds an agreement to
+ * the change, and completes the change if it is elected (era.c). */
+#include "node/lww/inside.h"
+#include "node/raft/kind.h"
+
+static void
+set_agreement(OrrLwwInside *self, OrrId primary, uint64_t epoch)
+{
+    self->agreed.has_changed |=
+        !orr_id_equal(&primary, &self->agreed.primary) || epoch != self->agreed.epoch;
+    self->agreed.primary = primary;
+    self->agreed.epoch = epoch;
+}
+
+void
+orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool agrees = (mate->flags & ORR_ERA_AGREES) != 0;
+
+    if (node->lww.machine != NULL || mate->era != self->era.number) {
+        return;
+    }
+    /* The primary has closed all slots, and repeats its proposal until this node knows that. */
+    if (agrees && (mate->flags & ORR_ERA_PRIMARY) != 0 && !node->context.moves_keys &&
+        orr_id_equal(&mate->id, &orr_node_self(node)->shard->primary)) {
+        set_agreement(self, mate->id, node->context.data_epoch);
+    } else if (!agrees && orr_id_equal(&mate->id, &self->agreed.primary)) {
+        set_agreement(self, ORR_ID_NONE, 0);
+    } else if (agrees && self->proposal == 0 && orr_node_is_primary(node)) {
+        mate->told_incarnation = 0; /* it has missed the end of the proposal */
+    }
+}
+
+/* The successor of a primary that has proposed the change may complete it. So the former
+ * primary is bound as if it had agreed, until it has the status of that successor. */
+static bool
+may_have_missed_change(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrLwwMate *successor = orr_node_lww_mate(node, &shard->primary);
+
+    return node->lww.inside->has_proposed && node->context.data_epoch < shard->since &&
+           successor != NULL && (successor->flags & ORR_ERA_PRIMARY) == 0;
+}
+
+/* The Raft log allows the change before the primary proposes it, so every later primary knows
+ * of it. Only the primary that has asked for the entry can be sure that nobody has begun. */
+static bool
+is_due_by_log(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    const OrrClusterShard *row =
+        node->context.members->voters_named
+            ? orr_cluster_map_shard(node->consensus->map, &orr_node_self(node)->shard->id)
+            : NULL;
+
+    return row != NULL && row->era == self->era.number + 1 &&
+           self->asked_in != orr_node_self(node)->shard->epoch;
+}
+
+/* A primary that has proposed the change may outbid a silent successor that has completed it.
+ */
+static bool
+may_have_outbid_successor(const OrrNode *node)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    for (guint i = 0; i < mates->len && node->lww.inside->has_proposed; i++) {
+        const OrrMember *mate =
+            orr_members_find(node->context.members, &g_array_index(mates, OrrLwwMate, i).id);
+
+        if (mate != NULL && !orr_member_answers(mate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the epoch of the last record, or the first epoch if there is none. */
+static uint64_t
+last_written_epoch(const OrrNode *node)
+{
+    const OrrLineage *lineage = orr_replication_lineage(node->replication);
+
+    for (size_t i = lineage->count; i-- > 0;) {
+        if (lineage->histories[i].start_offset < lineage->offset) {
+            return lineage->histories[i].epoch;
+        }
+    }
+    return lineage->count > 0 ? lineage->histories[0].epoch : 0;
+}
+
+/* A node that has lost its data begins lww in another way (era.c). */
+static void
+bind_primary(OrrNode *node, bool moves_keys)
+{
+    OrrLwwInside *self = node->lww.inside;
+    uint64_t epoch = orr_node_self(node)->shard->epoch;
+    bool has_new_epoch = self->last_epoch != 0 && epoch > self->last_epoch;
+
+    self->last_epoch = epoch;
+    if (node->lww.machine == NULL && orr_node_is_primary(node) && !orr_era_has_agreed(self) &&
+        !self->was_blank && !moves_keys && !orr_prepare_has_failed(node) &&
+        (is_due_by_log(node) || (has_new_epoch && may_have_outbid_successor(node)))) {
+        set_agreement(self, node->sender.self, last_written_epoch(node));
+    }
+}
+
+/* An epoch without records proves nothing: its primary may have been bound by the agreement. */
+static bool
+has_other_data(const OrrNode *node)
+{
+    uint64_t agreed_in = node->lww.inside->agreed.epoch;
+
+    return node->context.data_epoch < agreed_in || last_written_epoch(node) > agreed_in;
+}
+
+/* The primary has not begun lww if this node has got async data or open slots from it, which
+ * rule that out. What a successor gets after its election proves nothing. */
+void
+orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    bind_primary(node, moves_keys);
+    if (!orr_era_has_agreed(self) && may_have_missed_change(node) &&
+        !orr_prepare_has_failed(node)) {
+        set_agreement(self, orr_node_self(node)->shard->primary, node->context.data_epoch);
+    }
+    if (orr_era_has_agreed(self) &&
+        (orr_prepare_has_failed(node) ||
+         (orr_node_is_primary(node) ? moves_keys && !self->agreed.is_binding
+                                    : has_other_data(node)))) {
+        set_agreement(self, ORR_ID_NONE, 0);
+    }
+    self->agreed.is_binding = orr_era_has_agreed(self) && orr_node_is_primary(node);
+    if (self->agreed.has_changed) {
+        self->agreed.has_changed = false;
+        orr_era_log(node);
+        orr_era_sync(node, out);
+    }
+}
