@@ -49,8 +49,8 @@ draw_failback(Timeline *self, unsigned shard, unsigned at_ms, unsigned lasts_ms)
                   at_ms + lasts_ms - sim_templates_below(templates, lasts_ms / 4), 0);
 }
 
-void
-sim_draw_failbacks(Timeline *self)
+static void
+draw_held_move(Timeline *self)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
@@ -71,4 +71,17 @@ sim_draw_failbacks(Timeline *self)
     sim_draw_operations(self, "{0|0|1|2}", FIRST_MS + sim_templates_below(templates, lasts_ms),
                         lasts_ms);
     draw->settle_ms = self->last_ms + sim_draw_between_ms(draw, 0, 400);
+}
+
+bool
+sim_draw_failbacks(Timeline *self)
+{
+    const uint64_t needs = HUNT_SHARDS | HUNT_REPLICAS;
+
+    if ((self->draw->traits & needs) != needs ||
+        !sim_templates_chance(&self->draw->templates, 33)) {
+        return false;
+    }
+    draw_held_move(self);
+    return true;
 }

@@ -652,11 +652,10 @@ sim_draw_timeline(SimDraw *draw)
     }
     sim_templates_set(&draw->templates, "last-kind", ends_lww ? "lww" : "async");
     switch_features_on(&self);
-    if (is_dense(draw) && (draw->traits & FAILBACK_TRAITS) == FAILBACK_TRAITS &&
-        sim_templates_chance(&draw->templates, 33)) {
-        sim_draw_failbacks(&self);
-    } else if (is_dense(draw)) {
-        draw_dense_commands(&self);
+    if (is_dense(draw)) {
+        if (!sim_draw_failbacks(&self) && !sim_draw_succession(&self)) {
+            draw_dense_commands(&self);
+        }
     } else if ((draw->traits & HUNT_UNATTENDED) != 0) {
         draw_unattended(&self);
     } else if ((draw->traits & HUNT_ROUTINE) != 0) {

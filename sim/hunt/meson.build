@@ -15,6 +15,7 @@ sim_sources += files(
   'draw_long_absence.c',
   'draw_mutation.c',
   'draw_outdated.c',
+  'draw_succession.c',
   'draw_targets.c',
   'draw_timeline.c',
   'hunt_files.c',

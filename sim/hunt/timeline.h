@@ -27,15 +27,23 @@ sim_draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned
     sim_draw_among(self, self->rows[part], victims, at_ms, lasts_ms, trigger);
 }
 
-static inline void
-sim_draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
-              unsigned lasts_ms)
+static inline GPtrArray *
+sim_draw_rows_of(const SimHuntRow *table)
 {
-    g_autoptr(GPtrArray) rows = g_ptr_array_new();
+    GPtrArray *rows = g_ptr_array_new();
 
     for (const SimHuntRow *row = table; row->weight != 0; row++) {
         g_ptr_array_add(rows, (gpointer)(uintptr_t)row);
     }
+    return rows;
+}
+
+static inline void
+sim_draw_from(Timeline *self, const SimHuntRow *table, const char *victims, unsigned at_ms,
+              unsigned lasts_ms)
+{
+    g_autoptr(GPtrArray) rows = sim_draw_rows_of(table);
+
     sim_draw_among(self, rows, victims, at_ms, lasts_ms, NULL);
 }
 
@@ -58,9 +66,10 @@ void sim_draw_strike(Timeline *self);
 /* draw_contention.c */
 void sim_draw_contention(Timeline *self);
 
-/* draw_failback.c: the cluster must have two shards, and a replica. */
-#define FAILBACK_TRAITS (HUNT_SHARDS | HUNT_REPLICAS)
-void sim_draw_failbacks(Timeline *self);
+/* draw_failback.c and draw_succession.c each take some of the dense runs that fit them, and
+ * return false for the others. */
+bool sim_draw_failbacks(Timeline *self);
+bool sim_draw_succession(Timeline *self);
 
 /* draw_founding.c */
 void sim_draw_founding(Timeline *self);
