@@ -134,10 +134,38 @@ orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
                                     : has_other_data(node)))) {
         set_agreement(self, ORR_ID_NONE, 0);
     }
+    if (!self->agreed.is_binding) {
+        self->agreed.bound_at = node->now.mono_ns;
+    }
     self->agreed.is_binding = orr_era_has_agreed(self) && orr_node_is_primary(node);
     if (self->agreed.has_changed) {
         self->agreed.has_changed = false;
         orr_era_log(node);
         orr_era_sync(node, out);
     }
+}
+
+/* Without a Raft log, a mate that has not agreed would serve async writes if it were elected
+ * next. So the primary gives it a node timeout to agree. It goes on without that mate only
+ * while it has a lease, because the voters then hear of its new offset and refuse the mate. The
+ * Raft log names a successor while the old primary may still serve async writes, so it always
+ * needs the lease.
+ */
+bool
+orr_era_may_complete(OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    bool has_log = node->context.members->voters_named;
+    bool all_agree = !has_log;
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        all_agree &= (g_array_index(self->mates, OrrLwwMate, i).flags & ORR_ERA_AGREES) != 0;
+    }
+    if (!node->role.ready || node->role.behind) {
+        return false; /* It may have to hand over to a replica that has its last writes. */
+    }
+    return all_agree ||
+           ((has_log || node->now.mono_ns - self->agreed.bound_at >=
+                            node->config.settings.node_timeout_ns) &&
+            orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns);
 }

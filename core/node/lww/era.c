@@ -462,14 +462,6 @@ may_begin_era(OrrNode *node, OrrEffects *out)
     return true;
 }
 
-/* The Raft log names a successor while the old primary may still serve async writes. */
-static bool
-has_predecessor_stopped(OrrNode *node)
-{
-    return !node->context.members->voters_named ||
-           orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns;
-}
-
 static void
 change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
@@ -494,10 +486,8 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             follow_era(node, out);
         }
     } else if (orr_node_is_primary(node) && orr_era_has_agreed(self)) {
-        /* A primary that has lost its last writes hands over to a replica that has them. */
-        if (node->role.ready && !node->role.behind && has_predecessor_stopped(node) &&
-            may_convert(node) && orr_prepare_obstacle(node) == NULL &&
-            may_begin_era(node, out)) {
+        if (orr_era_may_complete(node) && may_convert(node) &&
+            orr_prepare_obstacle(node) == NULL && may_begin_era(node, out)) {
             begin_era(node, out);
         }
     } else if (self->begins_alone) {

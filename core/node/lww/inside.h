@@ -89,6 +89,7 @@ typedef struct OrrLwwInside {
         uint64_t epoch;   /* of this node's data at that time */
         bool has_changed; /* since the log got it */
         bool is_binding;  /* This node was elected with the agreement, and must begin lww. */
+        OrrTime bound_at; /* It has been bound since then. */
     } agreed;
     uint64_t asked_in;   /* This process has last asked for the next era in that epoch. */
     uint64_t last_epoch; /* The shard had this epoch in the last step. */
@@ -217,6 +218,8 @@ orr_era_has_agreed(const OrrLwwInside *self)
     return !orr_id_is_none(&self->agreed.primary);
 }
 
+/* True if a primary that is bound may begin lww now. */
+bool orr_era_may_complete(OrrNode *node);
 void orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out);
 /* A status of the mate has arrived, and may begin or end an agreement to change to lww. */
 void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);

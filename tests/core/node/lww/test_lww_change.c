@@ -1,6 +1,8 @@
 /* A shard changes from async to lww and back, while clients write. */
 #include "lww_change_rig.h"
 
+#include "node/lww/lww_node.h"
+
 /* Increments at all members, in each millisecond at first. Returns the acknowledged ones. */
 static int
 load(Box *box)
@@ -164,8 +166,12 @@ test_a_replica_is_behind(void)
     want(box, 2, true);
     box_run(box, SECOND);
     want(box, 0, true);
+    for (int i = 0; i < 1000 && !orr_node_lww_must_begin(box->nodes[2].node); i++) {
+        box_run(box, MS / 10);
+    }
     box_cut(box, 0, 2, false); /* behind the proposal */
     box_cut(box, 1, 2, false);
+    T_EQ(count_lww(box), 0);
     T_STR_EQ(say(box, 0, "DEL gone"), "1");
     isolate(box, 2);
     box_run(box, 5 * SECOND);
