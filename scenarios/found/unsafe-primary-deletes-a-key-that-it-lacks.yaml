@@ -5,6 +5,9 @@
 # Shows: the old primary brought the key back, and no ledger listed the delete.
 #
 # Must hold: the ledger lists it.
+#
+# With `coordination: raft` the result differs: the replica learns of the change from the log, and begins lww
+# before it serves. So its deletes hold, and the ledger has nothing to list.
 
 scenario: unsafe primary deletes a key that it lacks
 version: 1
