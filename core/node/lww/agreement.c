@@ -117,7 +117,7 @@ has_other_data(const OrrNode *node)
 }
 
 /* The primary has not begun lww if this node has got async data or open slots from it, which
- * rule that out. What a successor gets after its election proves nothing. */
+ * rule that out. A successor stays bound if a slot opens after its election. */
 void
 orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
