@@ -517,6 +517,10 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         *awaited = orr_node_unaware_heir(node);
         return "a member has not heard of its new `replication`";
     }
+    if (node->era.change != NULL && node->era.change->awaited(node) != NULL) {
+        *awaited = node->era.change->awaited(node);
+        return "a member has not agreed to the change to `lww`";
+    }
     if (node->role.fence == ORR_FENCE_BEHIND) {
         *awaited = orr_members_find(node->context.members, &node->role.behind_replica);
     } else if (node->role.fence == ORR_FENCE_BOOTING) {

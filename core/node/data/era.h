@@ -139,6 +139,8 @@ typedef struct OrrEraChange {
     void (*settle)(OrrNode *node, OrrEffects *out);
     /* True if the shard may be in the next era already. Its primary must not serve then. */
     bool (*is_due)(const OrrNode *node);
+    /* Returns the mate without which that primary cannot complete the change, or NULL. */
+    const OrrMember *(*awaited)(const OrrNode *node);
     /* Before the log is flushed, and afterwards. */
     void (*flush)(OrrNode *node);
     void (*release)(OrrNode *node, OrrEffects *out);

@@ -97,9 +97,12 @@ bind_primary(OrrNode *node, bool moves_keys)
 {
     OrrLwwInside *self = node->lww.inside;
     uint64_t epoch = orr_node_self(node)->shard->epoch;
-    bool has_new_epoch = self->last_epoch != 0 && epoch > self->last_epoch;
+    /* A primary that takes an epoch during its lease has had no elected successor. */
+    bool has_new_epoch = self->last_epoch != 0 && epoch > self->last_epoch &&
+                         self->last_lease <= node->now.mono_ns;
 
     self->last_epoch = epoch;
+    self->last_lease = orr_node_leads(node) ? node->role.lease_until : 0;
     if (node->lww.machine == NULL && orr_node_is_primary(node) && !orr_era_has_agreed(self) &&
         !self->was_blank && !moves_keys && !orr_prepare_has_failed(node) &&
         (is_due_by_log(node) || (has_new_epoch && may_have_outbid_successor(node)))) {
@@ -134,9 +137,6 @@ orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
                                     : has_other_data(node)))) {
         set_agreement(self, ORR_ID_NONE, 0);
     }
-    if (!self->agreed.is_binding) {
-        self->agreed.bound_at = node->now.mono_ns;
-    }
     self->agreed.is_binding = orr_era_has_agreed(self) && orr_node_is_primary(node);
     if (self->agreed.has_changed) {
         self->agreed.has_changed = false;
@@ -145,27 +145,71 @@ orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
 }
 
-/* Without a Raft log, a mate that has not agreed would serve async writes if it were elected
- * next. So the primary gives it a node timeout to agree. It goes on without that mate only
- * while it has a lease, because the voters then hear of its new offset and refuse the mate. The
- * Raft log names a successor while the old primary may still serve async writes, so it always
- * needs the lease.
- */
+/* A mate that has not agreed would serve async writes if it were elected next. The Raft log
+ * binds such a mate, and a former primary is bound by its own proposal. */
+const OrrMember *
+orr_era_awaited_mate(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    if (self == NULL || !self->agreed.is_binding || node->context.members->voters_named) {
+        return NULL;
+    }
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        if ((mate->flags & ORR_ERA_AGREES) == 0 &&
+            !orr_id_equal(&mate->id, &self->agreed.primary)) {
+            return orr_members_find(node->context.members, &mate->id);
+        }
+    }
+    return NULL;
+}
+
+/* The Raft log names a successor while the old primary may still serve async writes, so that
+ * successor needs the lease. */
 bool
 orr_era_may_complete(OrrNode *node)
 {
-    const OrrLwwInside *self = node->lww.inside;
-    bool has_log = node->context.members->voters_named;
-    bool all_agree = !has_log;
-
-    for (guint i = 0; i < self->mates->len; i++) {
-        all_agree &= (g_array_index(self->mates, OrrLwwMate, i).flags & ORR_ERA_AGREES) != 0;
-    }
     if (!node->role.ready || node->role.behind) {
         return false; /* It may have to hand over to a replica that has its last writes. */
     }
-    return all_agree ||
-           ((has_log || node->now.mono_ns - self->agreed.bound_at >=
-                            node->config.settings.node_timeout_ns) &&
-            orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns);
+    return node->context.members->voters_named
+               ? orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns
+               : orr_era_awaited_mate(node) == NULL;
+}
+
+/* True if the mate has heard of the withdrawal, and has stored that it no longer agrees. */
+static bool
+has_released(const OrrNode *node, const OrrLwwMate *mate)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+    return mate->echo == self->recall && mate->era == self->era.number &&
+           (mate->flags & ORR_ERA_AGREES) == 0 && member != NULL && !member->probe.disk_failed;
+}
+
+/* A proposal binds its proposer until no mate can complete it. */
+void
+orr_era_withdraw_proposal(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (!self->has_proposed || self->proposal != 0 || orr_era_has_agreed(self) ||
+        self->challenge != 0 || node->role.forgotten) {
+        self->recall = 0;
+        return;
+    }
+    if (self->recall == 0) {
+        self->recall = orr_rng_next(&node->context.rng) | 1;
+        orr_era_tell_again(node);
+    }
+    for (guint i = 0; i < self->mates->len; i++) {
+        if (!has_released(node, &g_array_index(self->mates, OrrLwwMate, i))) {
+            return;
+        }
+    }
+    self->has_proposed = false;
+    orr_era_log(node);
 }

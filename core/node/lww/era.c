@@ -93,14 +93,16 @@ update_promise(OrrNode *node, OrrEffects *out)
     bool promised = self->promised;
 
     if (node->lww.machine == NULL) {
-        self->recall = 0;
+        orr_era_withdraw_proposal(node);
     } else if (!orr_node_wants_lww(node) && is_change_near(node)) {
         self->promised = true;
         self->recall = 0;
-    } else if (promised && self->recall == 0) {
+    } else if (!promised) {
+        self->recall = 0;
+    } else if (self->recall == 0) {
         self->recall = orr_rng_next(&node->context.rng) | 1;
         orr_era_tell_again(node);
-    } else if (promised && is_recalled(self)) {
+    } else if (is_recalled(self)) {
         self->promised = false;
         self->recall = 0;
     }

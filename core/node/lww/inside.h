@@ -77,22 +77,22 @@ typedef struct OrrLwwInside {
     const char *obstacle; /* why this primary does not begin the next era; or NULL */
     OrrLwwCopy *copy;     /* while the node runs async and wants lww */
 
-    bool promised;       /* a mate may have a status with ORR_ERA_QUIET */
-    uint64_t recall;     /* not 0: the promise ends when all mates have repeated this number */
-    OrrTime flush_at;    /* of the next step of orr_era_finish_flushes(); or 0 */
+    bool promised;    /* a mate may have a status with ORR_ERA_QUIET */
+    uint64_t recall;  /* A promise or proposal ends when all mates have repeated this number. */
+    OrrTime flush_at; /* of the next step of orr_era_finish_flushes(); or 0 */
     GByteArray *flushed; /* the writes that the last FLUSHALL here was to delete; or empty */
 
     uint64_t proposal; /* not 0: this primary begins lww when all mates have repeated it */
-    bool has_proposed; /* in this era; stored */
+    bool has_proposed; /* A mate may complete a proposal of this node. This is stored. */
     struct {
         OrrId primary;    /* whose proposal this node has agreed to; or none */
         uint64_t epoch;   /* of this node's data at that time */
         bool has_changed; /* since the log got it */
         bool is_binding;  /* This node was elected with the agreement, and must begin lww. */
-        OrrTime bound_at; /* It has been bound since then. */
     } agreed;
     uint64_t asked_in;   /* This process has last asked for the next era in that epoch. */
     uint64_t last_epoch; /* The shard had this epoch in the last step. */
+    OrrTime last_lease;  /* The node had a lease until then in the last step. */
     /* After its start, the member waits so long for a node with the same slots. This is 0
      * before the first step, and ORR_NEVER after the wait. */
     OrrTime listens_until;
@@ -220,6 +220,9 @@ orr_era_has_agreed(const OrrLwwInside *self)
 
 /* True if a primary that is bound may begin lww now. */
 bool orr_era_may_complete(OrrNode *node);
+/* Returns a mate whose agreement a bound primary waits for, or NULL. */
+const OrrMember *orr_era_awaited_mate(const OrrNode *node);
+void orr_era_withdraw_proposal(OrrNode *node);
 void orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out);
 /* A status of the mate has arrived, and may begin or end an agreement to change to lww. */
 void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);

@@ -479,12 +479,13 @@ trace_advice(OrrNode *node, OrrEffects *out)
     }
 }
 
-/* A node that runs and wants async only answers. */
+/* A node that runs and wants async only answers, unless it withdraws a proposal. */
 static bool
 repeats_status(const OrrNode *node)
 {
-    return node->lww.inside != NULL && (node->lww.machine != NULL || orr_node_wants_lww(node) ||
-                                        orr_node_lww_must_begin(node));
+    return node->lww.inside != NULL &&
+           (node->lww.machine != NULL || orr_node_wants_lww(node) ||
+            orr_node_lww_must_begin(node) || node->lww.inside->has_proposed);
 }
 
 void
