@@ -289,6 +289,14 @@ have_all_agreed(const OrrNode *node)
     return self->founding.stored;
 }
 
+/* The node belongs to a cluster that has run, so a later attempt waits neither for seeds nor
+ * for CLUSTER BOOTSTRAP. */
+static void
+mark_as_survivor(OrrConsensusSaved *saved)
+{
+    saved->left_log = MAX(saved->left_log, 1);
+}
+
 static void
 start_log(OrrNode *node, OrrEffects *out)
 {
@@ -308,6 +316,9 @@ start_log(OrrNode *node, OrrEffects *out)
         return;
     }
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "founds the Raft log", out);
+    if (!self->saved.needs_log) {
+        mark_as_survivor(&self->saved); /* A crash may leave its new phase without the log. */
+    }
     orr_consensus_enter(node, ORR_PHASE_LOG);
     (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
 }
@@ -383,7 +394,7 @@ give_up_attempt(OrrNode *node, OrrEffects *out)
     OrrConsensusSaved *saved = &node->consensus->saved;
 
     saved->needs_log = true;
-    saved->left_log = MAX(saved->left_log, 1); /* for find_gap() */
+    mark_as_survivor(saved);
     release(node, out);
 }
 

@@ -91,7 +91,8 @@ typedef struct OrrConsensusSaved {
     uint64_t attempt; /* to found a log, to which it has agreed; or 0 */
     OrrId founder;
     uint64_t founder_disk;
-    uint64_t left_log;         /* the log that it has given up; or 0 */
+    uint64_t
+        left_log; /* the log that it has given up; 1: one that may never have begun; or 0 */
     uint32_t first_generation; /* earlier Raft files are void */
     OrrFoundingTerms terms;    /* of `attempt` */
 } OrrConsensusSaved;
