@@ -1,6 +1,6 @@
 # A replica dies during the change to lww. The primary later takes a new epoch.
 #
-# Source: written for this case.
+# Source: a directed trial.
 #
 # Shows: A proposer with a new epoch may have outbid a successor that has completed the change.
 #
@@ -11,7 +11,7 @@
 
 scenario: proposer of lww takes an epoch during its lease
 version: 1
-source: written for this case
+source: a directed trial
 shows: a proposer of lww takes an epoch while a mate is silent
 holds: it goes on serving
 run: 9s

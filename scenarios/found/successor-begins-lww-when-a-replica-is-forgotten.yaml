@@ -1,6 +1,6 @@
 # A primary and a replica fail for good during the change to lww.
 #
-# Source: written for this case.
+# Source: a directed trial.
 #
 # Shows: The successor waits for the agreement of the dead replica.
 #
@@ -11,7 +11,7 @@
 
 scenario: successor begins lww when a replica is forgotten
 version: 1
-source: written for this case
+source: a directed trial
 shows: a successor waits for a dead replica
 holds: it serves when the replica is forgotten
 run: 9s

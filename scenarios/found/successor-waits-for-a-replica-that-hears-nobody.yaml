@@ -1,7 +1,7 @@
 # A primary fails as it changes to lww. One replica hears neither it nor its successor, which is then cut
 # off.
 #
-# Source: written for this case.
+# Source: a directed trial.
 #
 # Shows: That replica can be elected next, and knows nothing of the change.
 #
@@ -9,7 +9,7 @@
 
 scenario: successor waits for a replica that hears nobody
 version: 1
-source: written for this case
+source: a directed trial
 shows: a replica hears of the change to lww from nobody
 holds: the successor does not begin lww without it
 run: 9s

@@ -1,6 +1,6 @@
 # A change to lww is proposed and taken back. Later the proposer is elected while its mates are down.
 #
-# Source: written for this case.
+# Source: a directed trial.
 #
 # Shows: A proposer is bound to complete the change while a mate may have done so.
 #
@@ -8,7 +8,7 @@
 
 scenario: withdrawn proposal of lww binds nobody
 version: 1
-source: written for this case
+source: a directed trial
 shows: a former proposer of lww is elected again
 holds: it serves under async at once
 run: 9s

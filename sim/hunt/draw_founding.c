@@ -63,9 +63,9 @@ add_consequences(SimDraw *draw)
     draw->traits |= (traits & HUNT_REMOVED) != 0 ? HUNT_FEW_VOTERS : 0;
     /* A shard begins with async, and does not change to lww while a slot is open. */
     draw->traits |= (traits & HUNT_KEY_MOVES) != 0 ? HUNT_LWW_UNJUDGED : 0;
-    /* The first entry of a Raft log may exist only on the disk of its founder. */
+    /* The founder of a Raft log waits for a seed that has moved, until `seeds` is corrected. */
     draw->traits |=
-        (traits & HUNT_RAFT) != 0 && (traits & HUNT_LOST_DISK) != 0 ? HUNT_NEEDS_REPAIR : 0;
+        (traits & HUNT_RAFT) != 0 && (traits & HUNT_ROAMS) != 0 ? HUNT_NEEDS_REPAIR : 0;
 }
 
 /* An impatient script sends the command to all members, until long after the faults. */

@@ -13,17 +13,31 @@ orr_bootstrap_is_blank(const OrrNode *node)
     return self->saved.needs_log && self->saved.left_log == 0 && self->commit.index == 0;
 }
 
-/* The founder becomes a voter, and the only one in a cluster of two. */
 static bool
-owns_slots(const OrrNode *node)
+owns_slots(const OrrMember *member)
 {
-    return orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0;
+    return orr_member_counts(member) && orr_member_is_primary(member) &&
+           member->shard->slot_count > 0;
+}
+
+/* The founder becomes a voter, and the only one in a cluster of two. If all owners of slots are
+ * forgotten, their successors need the log, so any member may found it. */
+static bool
+may_found(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    bool has_owner = orr_slotmap_uncovered(node->context.slotmap) > 0;
+
+    for (size_t i = 0; i < members->count && !has_owner; i++) {
+        has_owner = owns_slots(members->list[i]);
+    }
+    return !has_owner || owns_slots(members->self);
 }
 
 bool
 orr_bootstrap_is_permitted(const OrrNode *node)
 {
-    return node->consensus->founding.is_permitted && owns_slots(node);
+    return node->consensus->founding.is_permitted && may_found(node);
 }
 
 bool
@@ -79,7 +93,7 @@ orr_bootstrap_permit(OrrNode *node)
         return g_strdup("ERR Another cluster has a member at this address. Start this node "
                         "empty and without `slots`, and add it to that cluster");
     }
-    if (!owns_slots(node)) {
+    if (!may_found(node)) {
         return g_strdup("ERR Send CLUSTER BOOTSTRAP to a primary with slots");
     }
     if (node->now.mono_ns < node->consensus->founding.yields_until) {
@@ -102,7 +116,7 @@ orr_bootstrap_warn(OrrNode *node, OrrEffects *out)
 {
     OrrFounding *founding = &node->consensus->founding;
 
-    if (!founding->has_warned && orr_bootstrap_is_awaited(node) && owns_slots(node) &&
+    if (!founding->has_warned && orr_bootstrap_is_awaited(node) && may_found(node) &&
         orr_node_has_listened(node) && orr_founding_obstacle(node) == ORR_FOUNDING_BOOTSTRAP) {
         founding->has_warned = true;
         orr_node_warn(node, "finds no Raft log: if the cluster is new, send CLUSTER BOOTSTRAP",

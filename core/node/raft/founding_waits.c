@@ -29,6 +29,19 @@ awaits_electors(const OrrNode *node)
            node->now.mono_ns - since_ns < 2 * node->config.settings.node_timeout_ns;
 }
 
+/* The first lease under `epoch-vote` tells a primary of a rival in its epoch, and it then takes
+ * another epoch before it serves. The log knows no rivals. */
+static bool
+awaits_first_lease(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    OrrTime since_ns = MAX(node->role.promoted_at, node->slots.majority_since);
+
+    return orr_node_is_primary(node) && shard->slot_count > 0 &&
+           node->role.served_epoch != shard->epoch &&
+           since_ns > node->now.mono_ns - 2 * node->config.settings.node_timeout_ns;
+}
+
 static bool
 is_any_member(const OrrMembers *members, const OrrMember *elector, const void *unused)
 {
@@ -75,7 +88,7 @@ orr_founding_own_obstacle(const OrrNode *node)
         return ORR_FOUNDING_MEMBERS_UNKNOWN;
     }
     if (!self->saved.needs_log &&
-        (node->role.claim.pending || awaits_electors(node) ||
+        (node->role.claim.pending || awaits_electors(node) || awaits_first_lease(node) ||
          node->proposals.undecided->len > 0 || node->transit.holds != NULL ||
          node->slots.heritage_version != 0 || has_busy_plan(node))) {
         return ORR_FOUNDING_BUSY;
@@ -209,6 +222,47 @@ orr_founding_may_begin(const OrrNode *node)
 {
     return !may_have_lost_log(node) && !orr_node_has_foreign_address(node) &&
            (orr_bootstrap_is_permitted(node) || is_founder(node));
+}
+
+/* A voter that has lost its disk has no entry either, but it hears of the entries of others. */
+bool
+orr_consensus_awaits_founder(const OrrNode *node)
+{
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+
+    return status.log_id != 0 && status.last_index == 0 && orr_id_is_none(&status.leader) &&
+           node->now.mono_ns >= node->consensus->entries_seen_until;
+}
+
+/* Only the answer to a probe from within the log counts. An earlier one may precede the start
+ * of the log at the founder. */
+void
+orr_founding_hear_pulse(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
+{
+    const OrrPulseLog *log = &message->pulse.log;
+
+    if (message->type == ORR_MESSAGE_PONG && orr_consensus_awaits_founder(node) &&
+        (OrrTime)message->pulse.probe > node->consensus->lease.since) {
+        orr_consensus_peer(node, &peer->id)->has_no_entry =
+            log->id == 0 || (log->flags & ORR_PULSE_LOG_EMPTY) != 0;
+    }
+}
+
+/* Such a log can never elect a leader. A member that drops it is like one that has lost its
+ * files, and the next log again needs the agreement of all. */
+bool
+orr_founding_is_first_entry_lost(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    bool is_lost = orr_consensus_awaits_founder(node);
+
+    for (size_t i = 0; is_lost && i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        is_lost = member == members->self || !orr_member_counts(member) ||
+                  orr_consensus_peer(node, &member->id)->has_no_entry;
+    }
+    return is_lost && !orr_node_is_alone(node) && !orr_node_misses_members(node);
 }
 
 static const char *

@@ -576,6 +576,10 @@ work_once(OrrNode *node, OrrEffects *out)
                        "gives up its files raft.*: another copy of them has committed more",
                        out);
         drop_log(node, out);
+    } else if (orr_founding_is_first_entry_lost(node)) {
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                       "gives up its empty Raft log: no member has the first entry", out);
+        drop_log(node, out);
     }
     gossip->time(node, out);
     if (self->phase != ORR_PHASE_LOG) {
@@ -622,16 +626,6 @@ static bool
 decides_alone(const OrrNode *node)
 {
     return !node->consensus->saved.needs_log;
-}
-
-/* A voter that has lost its disk has no entry either, but it hears of the entries of others. */
-bool
-orr_consensus_awaits_founder(const OrrNode *node)
-{
-    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
-
-    return status.log_id != 0 && status.last_index == 0 && orr_id_is_none(&status.leader) &&
-           node->now.mono_ns >= node->consensus->entries_seen_until;
 }
 
 static bool

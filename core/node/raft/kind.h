@@ -109,6 +109,7 @@ typedef struct OrrConsensusPeer {
     uint64_t fence;        /* OrrPulseLog.fence of its answers */
     uint64_t agreed;       /* the attempt of this founder to which it has agreed */
     bool has_other_log;    /* Its latest probe or answer named another log. */
+    bool has_no_entry;     /* It has said so while this node awaited the first entry. */
     OrrTime failed_since;  /* as the leader sees it; 0: it has not failed */
     OrrTime relay_until;   /* until then, messages to it also go through relays */
     struct {               /* its last entry that this node has appended as a leader */
@@ -371,6 +372,10 @@ OrrFoundingObstacle orr_founding_obstacle(const OrrNode *node);
 bool orr_founding_may_begin(const OrrNode *node);
 /* Returns the text for an operator, which the caller frees. */
 char *orr_founding_wait_reason(const OrrNode *node);
+bool orr_consensus_awaits_founder(const OrrNode *node);
+void orr_founding_hear_pulse(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
+/* True if this node follows a log of which no member has an entry. */
+bool orr_founding_is_first_entry_lost(OrrNode *node);
 
 /* bootstrap.c */
 /* True if the directory of this node shows no earlier log, and no time without Raft. */
@@ -523,7 +528,6 @@ void orr_raft_tend_ranges(OrrNode *node);
 void orr_raft_close_given_slots(OrrNode *node, OrrEffects *out);
 
 /* info.c */
-bool orr_consensus_awaits_founder(const OrrNode *node);
 const char *orr_consensus_wait_reason(const OrrNode *node);
 void orr_consensus_describe(const OrrNode *node, GString *text);
 void orr_consensus_view(const OrrNode *node, OrrNodeView *view);

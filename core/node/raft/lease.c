@@ -207,10 +207,12 @@ static OrrPulseLog
 pulse_of(const OrrNode *node)
 {
     const OrrConsensus *self = node->consensus;
+    OrrRaftStatus status = orr_raft_status(self->log.raft);
 
-    return (OrrPulseLog){.id = orr_raft_status(self->log.raft).log_id,
+    return (OrrPulseLog){.id = status.log_id,
                          .applied = self->map->index,
                          .flags = (self->map->members->len == 1 ? ORR_PULSE_LOG_ALONE : 0) |
+                                  (status.last_index == 0 ? ORR_PULSE_LOG_EMPTY : 0) |
                                   (orr_failover_is_fit(node) ? ORR_PULSE_LOG_FIT : 0) |
                                   (orr_raft_log_is_blocked(node) ? ORR_PULSE_LOG_BLOCKED : 0)};
 }
@@ -604,6 +606,7 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
                                                message);
     }
     orr_consensus_hear_of_log(node, peer, log);
+    orr_founding_hear_pulse(node, peer, message);
     if (orr_members_is_voter(node->context.members, peer)) {
         orr_consensus_peer(node, &peer->id)->has_other_log =
             log->id != 0 && log->id != pulse_of(node).id;
