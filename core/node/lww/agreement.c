@@ -179,6 +179,16 @@ orr_era_may_complete(OrrNode *node)
                : orr_era_awaited_mate(node) == NULL;
 }
 
+void
+orr_era_store_proposal(OrrNode *node, OrrEffects *out)
+{
+    if (!node->lww.inside->has_proposed) {
+        node->lww.inside->has_proposed = true;
+        orr_era_log(node);
+        orr_era_sync(node, out);
+    }
+}
+
 /* True if the mate has heard of the withdrawal, and has stored that it no longer agrees. */
 static bool
 has_released(const OrrNode *node, const OrrLwwMate *mate)
@@ -190,14 +200,15 @@ has_released(const OrrNode *node, const OrrLwwMate *mate)
            (mate->flags & ORR_ERA_AGREES) == 0 && member != NULL && !member->probe.disk_failed;
 }
 
-/* A proposal binds its proposer until no mate can complete it. */
+/* A proposal binds its proposer until no mate can complete it. A Raft log never takes one back.
+ */
 void
 orr_era_withdraw_proposal(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
 
     if (!self->has_proposed || self->proposal != 0 || orr_era_has_agreed(self) ||
-        self->challenge != 0 || node->role.forgotten) {
+        self->challenge != 0 || node->role.forgotten || node->context.members->voters_named) {
         self->recall = 0;
         return;
     }

@@ -115,6 +115,8 @@ update_promise(OrrNode *node, OrrEffects *out)
 
 /* The duty to begin lww */
 
+static const char AWAITS_AGREEMENT[] = "a member has yet to agree";
+
 /* True if this node has lost its files or come from another shard, was set to lww then, and a
  * mate whose status it lacks may run lww. Its async writes would lose against all writes of
  * that mate, also older ones. */
@@ -166,12 +168,8 @@ propose(OrrNode *node, uint64_t proposal, OrrEffects *out)
 
         if (proposal == 0 || mate->echo != proposal || (mate->flags & ORR_ERA_AGREES) == 0) {
             self->proposal = proposal != 0 ? proposal : orr_rng_next(&node->context.rng) | 1;
-            if (!self->has_proposed) {
-                self->has_proposed = true;
-                orr_era_log(node);
-                orr_era_sync(node, out);
-            }
-            return "a member has yet to agree";
+            orr_era_store_proposal(node, out);
+            return AWAITS_AGREEMENT;
         }
     }
     return NULL;
@@ -455,6 +453,15 @@ may_begin_era(OrrNode *node, OrrEffects *out)
         self->obstacle = "the slots are being stored";
         return false;
     }
+    /* The entry in a Raft log binds the successors, so it counts as the proposal. */
+    if (node->lww.machine == NULL && node->context.members->voters_named &&
+        !self->begins_alone && !orr_era_has_agreed(self)) {
+        orr_era_store_proposal(node, out);
+        if (self->sync_op != 0) {
+            self->obstacle = AWAITS_PROMISE;
+            return false;
+        }
+    }
     self->asked_in = orr_node_self(node)->shard->epoch;
     if (self->allowed != next.era.number &&
         orr_map_propose(node, &next, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
@@ -488,6 +495,7 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             follow_era(node, out);
         }
     } else if (orr_node_is_primary(node) && orr_era_has_agreed(self)) {
+        self->obstacle = orr_era_awaited_mate(node) != NULL ? AWAITS_AGREEMENT : NULL;
         if (orr_era_may_complete(node) && may_convert(node) &&
             orr_prepare_obstacle(node) == NULL && may_begin_era(node, out)) {
             begin_era(node, out);

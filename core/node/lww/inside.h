@@ -222,6 +222,7 @@ orr_era_has_agreed(const OrrLwwInside *self)
 bool orr_era_may_complete(OrrNode *node);
 /* Returns a mate whose agreement a bound primary waits for, or NULL. */
 const OrrMember *orr_era_awaited_mate(const OrrNode *node);
+void orr_era_store_proposal(OrrNode *node, OrrEffects *out);
 void orr_era_withdraw_proposal(OrrNode *node);
 void orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out);
 /* A status of the mate has arrived, and may begin or end an agreement to change to lww. */

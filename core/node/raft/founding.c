@@ -190,7 +190,7 @@ tell_all(OrrNode *node, OrrConsensusMessage subtype, OrrEffects *out)
     OrrMove head = {.version = self->saved.attempt,
                     .index = own_disk(node),
                     .epoch = self->founding.digest,
-                    .verdict = (uint8_t)orr_bootstrap_cause(node)};
+                    .verdict = (uint8_t)self->founding.cause};
     uint8_t text[ORR_FOUNDING_TERMS_SIZE_MAX];
     OrrWriter writer = {text, 0};
 
@@ -247,6 +247,7 @@ begin_attempt(OrrNode *node, OrrEffects *out)
         terms->voters[i] = voters[i].id;
     }
     founding->digest = digest_of_tables(node);
+    founding->cause = orr_bootstrap_cause(node);
     founding->until =
         node->now.mono_ns + (self->saved.needs_log
                                  ? patience_ns << MIN(founding->timeouts, DOUBLINGS_MAX)

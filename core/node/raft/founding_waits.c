@@ -313,8 +313,15 @@ orr_founding_wait_reason(const OrrNode *node)
 {
     OrrFoundingObstacle obstacle = orr_founding_obstacle(node);
     const char *reason = wait_reason(node, obstacle);
+    const OrrId *founder = &node->consensus->saved.founder;
     char name[MAX(ORR_ADDRESS_TEXT_SIZE, ORR_ID_HEX_SIZE + 1)];
 
+    if (node->consensus->phase == ORR_PHASE_AGREED && !node->role.forgotten &&
+        !answers(node, orr_members_find(node->context.members, founder))) {
+        orr_id_format(founder, name);
+        return g_strdup_printf("%s (%s is silent: bring it back, or stop and forget it)",
+                               reason, name);
+    }
     if (obstacle == ORR_FOUNDING_SEED_SILENT) {
         const OrrAddress *seed = find_silent_seed(node);
 

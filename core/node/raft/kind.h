@@ -186,6 +186,7 @@ typedef struct OrrFounding {
     /* only at the founder */
     OrrClusterMap *map; /* of the attempt that is under way; or NULL */
     uint64_t digest;
+    OrrFoundingCause cause;      /* It stays if the founder yields its permission meanwhile. */
     OrrTime until;               /* then it aborts */
     OrrTime not_before;          /* of the next attempt */
     unsigned timeouts;           /* attempts that have ended without all answers */
