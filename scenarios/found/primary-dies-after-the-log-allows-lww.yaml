@@ -1,7 +1,7 @@
 # Under raft, a primary dies after it has asked the log for the change to lww, and before it has proposed
 # it to its replica.
 #
-# Source: the hunt, shrunk.
+# Source: a directed search.
 #
 # Shows: The successor completes the change. The old primary returns, and does not know that it took
 # part.
@@ -10,7 +10,7 @@
 
 scenario: primary dies after the log allows lww
 version: 1
-source: the hunt, shrunk
+source: a directed search
 shows: a primary returns after its successor has changed to lww
 holds: it lists no write as lost
 seed: 1

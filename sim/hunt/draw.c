@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "phrase.h"
+#include "world/rebalancer.h"
 
 #define SET_UP "cluster network clocks disk store workload"
 /* Faults are as long as the node timeout, and a file may set that to hours. */
@@ -150,6 +151,16 @@ time_for_moves_ms(uint64_t traits)
     return (traits & (HUNT_PLANS | HUNT_KEY_MOVES | HUNT_WARMS)) != 0 ? MOVES_MS : 0;
 }
 
+/* The operator makes one plan after the other, and measures the load anew for each. */
+static unsigned
+time_for_loads_ms(const SimDraw *self)
+{
+    g_autofree char *text = sim_draft_write(self->draft, true);
+    g_auto(GStrv) parts = g_strsplit(text, "rebalance by load", -1);
+
+    return (g_strv_length(parts) - 1) * (unsigned)(SIM_LOAD_NS / ORR_NS_PER_MS);
+}
+
 /* Nodes drop the tombstone of a member at different instants, and their views differ in
  * between. A tombstone that lasts longer than any run needs no time. */
 static unsigned
@@ -212,8 +223,8 @@ finish(SimDraw *self)
 {
     SimDraft *fleets = sim_draw_section(self->draft, "workload", CONFIG_NODE_LIST);
     unsigned calm_ms = self->closed_ms - self->settle_ms + 5000 + 4 * self->timeout_ms;
-    unsigned moved_ms =
-        calm_ms + MAX(time_for_moves_ms(self->traits), time_for_tombstones_ms(self));
+    unsigned moved_ms = calm_ms + MAX(time_for_moves_ms(self->traits) + time_for_loads_ms(self),
+                                      time_for_tombstones_ms(self));
     unsigned probe_ms = self->settle_ms + moved_ms;
     g_autofree char *name = unused_fleet_name(self);
     g_autofree char *probe = g_strdup_printf(

@@ -12,7 +12,6 @@
 #define PATIENCE_NS (3 * ORR_NS_PER_S)    /* with a node that does not answer */
 #define PAUSE_NS (200 * ORR_NS_PER_MS)    /* before a command is repeated */
 #define GIVE_UP_NS (120 * ORR_NS_PER_S)
-#define LOAD_NS (2 * ORR_NS_PER_S) /* between the two readings of the load */
 #define LOOKS_PER_S 10u
 #define WATCH (SIM_REBALANCER - 1) /* instead of the number of a tool */
 #define TURN_BITS 32u              /* client numbers: tool, then turn */
@@ -246,7 +245,7 @@ survey(SimWorld *world, Rebalancer *self, const SimHost *host)
     if (sim_rebalancer_needs_load(self->goal.command) && !self->second) {
         self->second = true;
         self->shard = 0;
-        wake(world, self, over->type != SIM_VALUE_NONE ? over->number : LOAD_NS);
+        wake(world, self, over->type != SIM_VALUE_NONE ? over->number : SIM_LOAD_NS);
     } else {
         self->step = STEP_PREPARE;
         wake(world, self, 0);

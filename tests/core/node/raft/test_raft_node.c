@@ -210,6 +210,7 @@ test_dead_founder_is_forgotten(void)
     run(box, 3 * N);
     T_REQUIRE(box->nodes[0].node == NULL);
     T_TRUE(tells(box, 1, "cluster_raft_waits_for:the founder to start the log or to abort"));
+    T_TRUE(tells(box, 1, "is silent: bring it back, or stop and forget it"));
     T_EQ(box_owner(box, ORR_SLOT_COUNT / 2), 1);
     restart_with(box, 2, ORR_COORDINATION_RAFT);
     run(box, 2 * N);
