@@ -240,29 +240,39 @@ void
 orr_founding_hear_pulse(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
 {
     const OrrPulseLog *log = &message->pulse.log;
+    OrrTime sent_ns = (OrrTime)message->pulse.probe;
 
     if (message->type == ORR_MESSAGE_PONG && orr_consensus_awaits_founder(node) &&
-        (OrrTime)message->pulse.probe > node->consensus->lease.since) {
-        orr_consensus_peer(node, &peer->id)->has_no_entry =
-            log->id == 0 || (log->flags & ORR_PULSE_LOG_EMPTY) != 0;
+        sent_ns > node->consensus->lease.since) {
+        orr_consensus_peer(node, &peer->id)->empty_at =
+            log->id == 0 || (log->flags & ORR_PULSE_LOG_EMPTY) != 0 ? sent_ns : 0;
     }
 }
 
 /* Such a log can never elect a leader. A member that drops it is like one that has lost its
- * files, and the next log again needs the agreement of all. */
+ * files, and the next log again needs the agreement of all. Every member must answer twice: one
+ * may have got the entry after its first answer, and before the founder lost it. */
 bool
 orr_founding_is_first_entry_lost(OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
-    bool is_lost = orr_consensus_awaits_founder(node);
+    OrrFounding *self = &node->consensus->founding;
+    OrrTime oldest_ns =
+        orr_consensus_awaits_founder(node) && !orr_node_misses_members(node) ? ORR_NEVER : 0;
 
-    for (size_t i = 0; is_lost && i < members->count; i++) {
+    for (size_t i = 0; oldest_ns != 0 && i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        is_lost = member == members->self || !orr_member_counts(member) ||
-                  orr_consensus_peer(node, &member->id)->has_no_entry;
+        if (member != members->self && orr_member_counts(member)) {
+            oldest_ns = MIN(oldest_ns, orr_consensus_peer(node, &member->id)->empty_at);
+        }
     }
-    return is_lost && !orr_node_is_alone(node) && !orr_node_misses_members(node);
+    if (oldest_ns == 0 || oldest_ns == ORR_NEVER) {
+        self->all_empty_at = 0;
+    } else if (self->all_empty_at == 0) {
+        self->all_empty_at = node->now.mono_ns;
+    }
+    return self->all_empty_at != 0 && oldest_ns > self->all_empty_at;
 }
 
 static const char *

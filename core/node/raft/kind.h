@@ -109,7 +109,7 @@ typedef struct OrrConsensusPeer {
     uint64_t fence;        /* OrrPulseLog.fence of its answers */
     uint64_t agreed;       /* the attempt of this founder to which it has agreed */
     bool has_other_log;    /* Its latest probe or answer named another log. */
-    bool has_no_entry;     /* It has said so while this node awaited the first entry. */
+    OrrTime empty_at;      /* It had no entry when it answered the probe of this time; or 0. */
     OrrTime failed_since;  /* as the leader sees it; 0: it has not failed */
     OrrTime relay_until;   /* until then, messages to it also go through relays */
     struct {               /* its last entry that this node has appended as a leader */
@@ -181,6 +181,7 @@ typedef struct OrrFounding {
     bool has_warned;    /* It has asked the operator for that command. */
     OrrTime
         yields_until; /* It refuses that command until then, in favour of another founder. */
+    OrrTime all_empty_at; /* By then all members had reported that they have no entry; or 0. */
     /* At a primary: when it sent the last RENEW that each voter of the terms has answered. */
     OrrTime renewed[ORR_RAFT_VOTERS_MAX];
     /* only at the founder */
