@@ -66,6 +66,11 @@ add_consequences(SimDraw *draw)
     /* The founder of a Raft log waits for a seed that has moved, until `seeds` is corrected. */
     draw->traits |=
         (traits & HUNT_RAFT) != 0 && (traits & HUNT_ROAMS) != 0 ? HUNT_NEEDS_REPAIR : 0;
+    /* It does not wait for other nodes, so it may be the only voter when it loses its disk. */
+    if ((traits & HUNT_RAFT) != 0 && (traits & HUNT_LOST_DISK) != 0 &&
+        sim_draft_find(sim_draft_find(draw->draft, "cluster"), "seeds") != NULL) {
+        draw->traits |= HUNT_NEEDS_REPAIR;
+    }
 }
 
 /* An impatient script sends the command to all members, until long after the faults. */
