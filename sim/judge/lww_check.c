@@ -330,8 +330,10 @@ last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
     for (guint i = last != NULL ? last->index + 1 : item->writes->len; i < item->writes->len;
          i++) {
         const LwwWrite *write = lww_write_at(item, i);
+        /* Its writer has corrected its clock, and nobody else has had the stamp. */
+        bool is_void = write->outdated && !write->has_spread;
 
-        if (write->dropped && last->dropped && sim_lww_order(write, last) > 0) {
+        if (write->dropped && last->dropped && !is_void && sim_lww_order(write, last) > 0) {
             last = write; /* the members that had it have restarted; a rebuild has told the
                              others */
             expiry = item->dropped_expiry;
