@@ -29,6 +29,7 @@ void sim_rebalancer_on_event(SimWorld *world, uint32_t index, uint64_t turn);
 
 /* A command has been neither accepted nor refused yet. */
 bool sim_rebalancers_are_busy(const SimWorld *world);
+
 #define SIM_LOAD_NS (2 * ORR_NS_PER_S) /* between the two readings of the load */
 
 /* The command plans by load, so nodes need the setting `slot-stats`. */

@@ -14,6 +14,7 @@
 #include <orrery/keyspace.h>
 #include <orrery/ledger.h>
 #include <orrery/log.h>
+#include <orrery/members.h>
 #include <orrery/node.h>
 #include <orrery/replication.h>
 #include <orrery/resp.h>

@@ -91,8 +91,9 @@ typedef struct OrrConsensusSaved {
     uint64_t attempt; /* to found a log, to which it has agreed; or 0 */
     OrrId founder;
     uint64_t founder_disk;
-    uint64_t
-        left_log; /* the log that it has given up; 1: one that may never have begun; or 0 */
+    /* The node has given up this log, or none if it is 0. With 1, that log may never have
+     * begun. */
+    uint64_t left_log;
     uint32_t first_generation; /* earlier Raft files are void */
     OrrFoundingTerms terms;    /* of `attempt` */
 } OrrConsensusSaved;
