@@ -44,8 +44,23 @@ may_have_missed_change(const OrrNode *node)
            successor != NULL && (successor->flags & ORR_ERA_PRIMARY) == 0;
 }
 
+/* Returns the epoch of the last record, or the first epoch if there is none. */
+static uint64_t
+last_written_epoch(const OrrNode *node)
+{
+    const OrrLineage *lineage = orr_replication_lineage(node->replication);
+
+    for (size_t i = lineage->count; i-- > 0;) {
+        if (lineage->histories[i].start_offset < lineage->offset) {
+            return lineage->histories[i].epoch;
+        }
+    }
+    return lineage->count > 0 ? lineage->histories[0].epoch : 0;
+}
+
 /* The Raft log allows the change before the primary proposes it, so every later primary knows
- * of it. Only the primary that has asked for the entry can be sure that nobody has begun. */
+ * of it. The primary that has asked for the entry can be sure that nobody has begun. So can one
+ * that open slots have let serve async writes, which its mates must get before the change. */
 static bool
 is_due_by_log(const OrrNode *node)
 {
@@ -54,9 +69,13 @@ is_due_by_log(const OrrNode *node)
         node->context.members->voters_named
             ? orr_cluster_map_shard(node->consensus->map, &orr_node_self(node)->shard->id)
             : NULL;
+    uint64_t epoch = orr_node_self(node)->shard->epoch;
+    /* A node may delete stray keys in the step of its promotion, before it is bound. */
+    bool has_served = node->context.offset > 0 && last_written_epoch(node) == epoch &&
+                      node->role.promoted_at != node->now.mono_ns;
 
-    return row != NULL && row->era == self->era.number + 1 &&
-           self->asked_in != orr_node_self(node)->shard->epoch;
+    return row != NULL && row->era == self->era.number + 1 && self->asked_in != epoch &&
+           (self->has_proposed || !has_served);
 }
 
 /* A primary that has proposed the change may outbid a silent successor that has completed it.
@@ -77,18 +96,10 @@ may_have_outbid_successor(const OrrNode *node)
     return false;
 }
 
-/* Returns the epoch of the last record, or the first epoch if there is none. */
-static uint64_t
-last_written_epoch(const OrrNode *node)
+bool
+orr_era_has_later_writes(const OrrNode *node, const OrrEra *era)
 {
-    const OrrLineage *lineage = orr_replication_lineage(node->replication);
-
-    for (size_t i = lineage->count; i-- > 0;) {
-        if (lineage->histories[i].start_offset < lineage->offset) {
-            return lineage->histories[i].epoch;
-        }
-    }
-    return lineage->count > 0 ? lineage->histories[0].epoch : 0;
+    return era->epoch != 0 && node->context.offset > 0 && last_written_epoch(node) > era->epoch;
 }
 
 /* A node that has lost its data begins lww in another way (era.c). */

@@ -203,7 +203,8 @@ is_later(const OrrEra *era, const OrrEra *than)
 void
 orr_era_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
-    OrrLwwInside *self = node->lww.inside;
+    OrrLwwInside *self =
+        change->origin == ORR_MAP_HEARD ? orr_node_lww_inside(node) : node->lww.inside;
     OrrEra era = {change->era.number, change->era.epoch, change->era.offset};
 
     (void)out;

@@ -218,6 +218,8 @@ orr_era_has_agreed(const OrrLwwInside *self)
     return !orr_id_is_none(&self->agreed.primary);
 }
 
+/* True if this node has async writes of a later epoch than the data that began `era`. */
+bool orr_era_has_later_writes(const OrrNode *node, const OrrEra *era);
 /* True if a primary that is bound may begin lww now. */
 bool orr_era_may_complete(OrrNode *node);
 /* Returns a mate whose agreement a bound primary waits for, or NULL. */

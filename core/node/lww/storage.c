@@ -317,14 +317,16 @@ is_any_slot(const void *context, uint16_t slot)
 
 /* A primary that has taken no part in the change has served beside the members of lww: it lost
  * its disk, and was forced to, or knew none of them. Its writes lose against all of theirs.
- * It may have been replaced since. */
+ * It may have been replaced since, or have agreed to a change only after these writes. */
 void
 orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
 {
-    bool drops_later_data = node->lww.inside->filling && node->context.data_epoch > era->epoch;
+    const OrrLwwInside *self = node->lww.inside;
+    bool drops_later_data = self->filling && node->context.data_epoch > era->epoch;
+    bool took_part = (self->has_proposed || orr_node_lww_must_begin(node)) &&
+                     !orr_era_has_later_writes(node, era);
 
-    if ((orr_node_is_primary(node) || drops_later_data) && !node->lww.inside->has_proposed &&
-        !orr_node_lww_must_begin(node)) {
+    if ((orr_node_is_primary(node) || drops_later_data) && !took_part) {
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_KEYSPACE_SLOTS - 1},
                                   0, out);
         orr_replication_lose_deletes(node->replication, UINT64_MAX, is_any_slot, NULL, out);
@@ -332,7 +334,13 @@ orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
             era->epoch) { /* A restart forgets deletes that found nothing. */
             orr_replication_lose_unknown(node->replication);
         }
-    } else if (node->lww.inside->filling) {
+    } else if (orr_node_is_primary(node) && node->context.data_epoch < era->epoch) {
+        /* This node has yet to hear of its successor, which may be any of its replicas. */
+        bool has_led = node->context.data_epoch == node->role.last_led.epoch;
+
+        orr_replication_lose_after(node->replication, has_led ? node->role.last_led.copied : 0,
+                                   true, out);
+    } else if (self->filling) {
         orr_node_list_replaced_writes(node, out);
     }
 }

@@ -280,6 +280,15 @@ follow_plan(OrrNode *node, OrrEffects *out)
     orr_persist_write(node->persist, node->now, out);
 }
 
+/* A successor may have heard no mate since its start, so only the log tells it of the change.
+ * After an async write of its own, it waits for a mate instead, and lists that write. */
+static bool
+may_have_missed_lww(const OrrNode *node, const OrrClusterShard *led)
+{
+    return led->era == 1 && node->context.offset > 0 &&
+           (!orr_node_is_primary(node) || node->context.offset <= led->record.start_offset);
+}
+
 /* A primary deletes the keys of slots that it loses, which is a write. So the node stops being
  * primary before the slots change, and becomes primary after that. */
 static void
@@ -302,6 +311,12 @@ follow_tables(OrrNode *node, bool is_first, OrrEffects *out)
     if (orr_slotmap_digest(map->slots) != orr_slotmap_digest(node->context.slotmap)) {
         follow_last_owners(node, out);
         follow_slots(node, out);
+    }
+    if (led != NULL && may_have_missed_lww(node, led)) {
+        OrrMapChange news = {
+            .type = ORR_MAP_ERA, .origin = ORR_MAP_HEARD, .shard = led->record.shard};
+
+        (void)orr_map_hear(node, &news, out);
     }
     if (led != NULL) { /* after its JOIN, only this process can have asked for the shard */
         follow_primary(node, led, is_first ? ORR_MAP_HEARD : ORR_MAP_PROPOSED, out);
