@@ -370,6 +370,7 @@ risk_last_writes(ModelHost *host, ModelRisk risk)
             write->at_ns >= host->joined_ns && write->number > progress_of(host, write->host) &&
             !is_old(host, write)) {
             write->risk = MAX(write->risk, risk);
+            write->is_async_rest |= risk == MODEL_AT_RISK;
             /* The old primary may have begun lww with this write, and still has it. */
             if (risk == MODEL_AT_RISK && write->key->merges) {
                 write->key->is_marked = write->key->has_async_rest = true;
@@ -495,6 +496,20 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
         host->marked = 0; /* Its election may have marked them as writes to be listed. */
         risk_last_writes(host, MODEL_AT_RISK);
     }
+}
+
+/* A successor may have completed the change to lww without the last writes of the old primary,
+ * which still has them. They reach one member after the other. */
+bool
+sim_model_has_async_rest(const ModelKey *key, const ModelHost *first)
+{
+    const ModelWrite *last = model_write_at(key->writes, key->writes->len - 1);
+    bool is_at_old_primary =
+        last->host == first->host->index &&
+        (first->died_ns < last->at_ns || first->lww_since_ns < first->died_ns);
+
+    return (last->undone || last->is_async_rest || is_at_old_primary) &&
+           last->risk == MODEL_AT_RISK && !last->merges;
 }
 
 static void

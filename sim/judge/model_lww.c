@@ -627,24 +627,11 @@ has_deadline(const ModelData *data)
     return data->deadline_ms != 0;
 }
 
-/* A successor may have completed the change to lww without the last writes of the old primary,
- * which still has them. */
-static bool
-has_async_rest(const ModelKey *key, const ModelHost *first)
-{
-    const ModelWrite *last = model_write_at(key->writes, key->writes->len - 1);
-    bool is_at_old_primary =
-        last->host == first->host->index &&
-        (first->died_ns < last->at_ns || first->lww_since_ns < first->died_ns);
-
-    return (last->undone || is_at_old_primary) && last->risk == MODEL_AT_RISK && !last->merges;
-}
-
 static void
 enter_lww(const ModelSight *sight)
 {
     ModelKey *key = sight->key;
-    bool has_rest = has_async_rest(key, sight->host);
+    bool has_rest = sim_model_has_async_rest(key, sight->host);
     bool is_wiped = key->tip->is_wiped; /* Some member's disk may have lost that value. */
 
     /* A fast clock may hide the result of the last write from this member only. */

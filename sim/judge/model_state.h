@@ -152,6 +152,7 @@ typedef struct ModelWrite {
     bool is_wiped;        /* lww: its node has lost its disk since */
     bool has_moved;       /* lww: its slot has gone to another shard since */
     bool lacked_blind;    /* lww: its node lacked the delete of ModelKey.blind_stamp */
+    bool is_async_rest;   /* A successor has begun lww without this write. */
     bool undone;          /* a primary was seen without it */
     char command[MODEL_TEXT_SIZE];
     /* lww */
@@ -445,6 +446,7 @@ void sim_model_risk_shard(const ModelHost *host, const OrrId *shard);
  */
 void sim_model_note_added(const ModelHost *host, uint16_t slot);
 ModelRisk sim_model_risk(const ModelWrite *write);
+bool sim_model_has_async_rest(const ModelKey *key, const ModelHost *first);
 
 /* ---- model_ledger.c */
 

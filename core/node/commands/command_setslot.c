@@ -526,7 +526,7 @@ orr_cluster_setslot(OrrCommandContext *context)
         orr_reply_error(context->reply, error);
     } else if (node->era.kind->moves_error != NULL && would_move(node, slot, word)) {
         orr_reply_error(context->reply, node->era.kind->moves_error);
-    } else if (node->era.change != NULL && node->era.change->is_due(node) &&
+    } else if (node->era.change != NULL && node->era.change->is_pending(node) &&
                would_move(node, slot, word)) {
         orr_reply_error(context->reply, "TRYAGAIN The shard is changing to replication lww");
     } else if (orr_ranges_reserve(node, slot)) {

@@ -140,6 +140,9 @@ typedef struct OrrEraChange {
     void (*settle)(OrrNode *node, OrrEffects *out);
     /* True if the shard may be in the next era already. Its primary must not serve then. */
     bool (*is_due)(const OrrNode *node);
+    /* True if the shard may get there without a new proposal. No slot may open then: a replica
+     * that missed its closing would serve async writes after the change. */
+    bool (*is_pending)(const OrrNode *node);
     /* Returns the mate without which that primary cannot complete the change, or NULL. */
     const OrrMember *(*awaited)(const OrrNode *node);
     /* Before the log is flushed, and afterwards. */

@@ -33,15 +33,17 @@ orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate)
 }
 
 /* The successor of a primary that has proposed the change may complete it. So the former
- * primary is bound as if it had agreed, until it has the status of that successor. */
+ * primary is bound as if it had agreed, until it has the status of that successor. Under raft
+ * the log binds it. */
 static bool
 may_have_missed_change(const OrrNode *node)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
     const OrrLwwMate *successor = orr_node_lww_mate(node, &shard->primary);
 
-    return node->lww.inside->has_proposed && node->context.data_epoch < shard->since &&
-           successor != NULL && (successor->flags & ORR_ERA_PRIMARY) == 0;
+    return node->lww.inside->has_proposed && !node->context.members->voters_named &&
+           node->context.data_epoch < shard->since && successor != NULL &&
+           (successor->flags & ORR_ERA_PRIMARY) == 0;
 }
 
 /* Returns the epoch of the last record, or the first epoch if there is none. */
@@ -58,42 +60,33 @@ last_written_epoch(const OrrNode *node)
     return lineage->count > 0 ? lineage->histories[0].epoch : 0;
 }
 
-/* The Raft log allows the change before the primary proposes it, so every later primary knows
- * of it. The primary that has asked for the entry can be sure that nobody has begun. So can one
- * that open slots have let serve async writes, which its mates must get before the change. */
+/* The Raft log allows the change only after all mates have agreed, and never takes that back.
+ */
 static bool
-is_due_by_log(const OrrNode *node)
+is_allowed_by_log(const OrrNode *node)
 {
-    const OrrLwwInside *self = node->lww.inside;
     const OrrClusterShard *row =
         node->context.members->voters_named
             ? orr_cluster_map_shard(node->consensus->map, &orr_node_self(node)->shard->id)
             : NULL;
-    uint64_t epoch = orr_node_self(node)->shard->epoch;
-    /* A node may delete stray keys in the step of its promotion, before it is bound. */
-    bool has_served = node->context.offset > 0 && last_written_epoch(node) == epoch &&
-                      node->role.promoted_at != node->now.mono_ns;
 
-    return row != NULL && row->era == self->era.number + 1 && self->asked_in != epoch &&
-           (self->has_proposed || !has_served);
+    return row != NULL && row->era == node->lww.inside->era.number + 1;
 }
 
-/* A primary that has proposed the change may outbid a silent successor that has completed it.
- */
+/* Every later primary knows of the entry. The primary that has asked for it serves on while
+ * the change takes its course. So does a forced successor that has served async writes because
+ * of a stale open slot: it lists them if a mate runs lww. */
 static bool
-may_have_outbid_successor(const OrrNode *node)
+is_bound_by_log(const OrrNode *node)
 {
-    const GArray *mates = node->lww.inside->mates;
+    const OrrLwwInside *self = node->lww.inside;
+    /* A node may delete stray keys in the step of its promotion, before it is bound. */
+    bool has_served = node->context.offset > 0 &&
+                      last_written_epoch(node) == orr_node_self(node)->shard->epoch &&
+                      node->role.promoted_at != node->now.mono_ns;
 
-    for (guint i = 0; i < mates->len && node->lww.inside->has_proposed; i++) {
-        const OrrMember *mate =
-            orr_members_find(node->context.members, &g_array_index(mates, OrrLwwMate, i).id);
-
-        if (mate != NULL && !orr_member_answers(mate)) {
-            return true;
-        }
-    }
-    return false;
+    return self->proposal == 0 && (self->has_asked || (is_allowed_by_log(node) &&
+                                                       (self->has_proposed || !has_served)));
 }
 
 bool
@@ -108,15 +101,18 @@ bind_primary(OrrNode *node, bool moves_keys)
 {
     OrrLwwInside *self = node->lww.inside;
     uint64_t epoch = orr_node_self(node)->shard->epoch;
-    /* A primary that takes an epoch during its lease has had no elected successor. */
-    bool has_new_epoch = self->last_epoch != 0 && epoch > self->last_epoch &&
-                         self->last_lease <= node->now.mono_ns;
+    /* The proposer may have outbid a successor that has completed the change, unless it has
+     * taken the epoch during its lease. */
+    bool may_have_outbid = self->has_proposed && !node->context.members->voters_named &&
+                           self->last_epoch != 0 && epoch > self->last_epoch &&
+                           self->last_lease <= node->now.mono_ns;
 
+    self->has_asked &= orr_node_is_primary(node);
     self->last_epoch = epoch;
     self->last_lease = orr_node_leads(node) ? node->role.lease_until : 0;
     if (node->lww.machine == NULL && orr_node_is_primary(node) && !orr_era_has_agreed(self) &&
         !self->was_blank && !moves_keys && !orr_prepare_has_failed(node) &&
-        (is_due_by_log(node) || (has_new_epoch && may_have_outbid_successor(node)))) {
+        (is_bound_by_log(node) || may_have_outbid)) {
         set_agreement(self, node->sender.self, last_written_epoch(node));
     }
 }
@@ -156,14 +152,15 @@ orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
 }
 
-/* A mate that has not agreed would serve async writes if it were elected next. The Raft log
- * binds such a mate, and a former primary is bound by its own proposal. */
+/* A mate that has not agreed would serve async writes if it were elected next. A former primary
+ * is bound by its own proposal. */
 const OrrMember *
 orr_era_awaited_mate(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
 
-    if (self == NULL || !self->agreed.is_binding || node->context.members->voters_named) {
+    if (self == NULL || !self->agreed.is_binding || self->has_asked ||
+        is_allowed_by_log(node)) {
         return NULL;
     }
     for (guint i = 0; i < self->mates->len; i++) {
@@ -185,9 +182,21 @@ orr_era_may_complete(OrrNode *node)
     if (!node->role.ready || node->role.behind) {
         return false; /* It may have to hand over to a replica that has its last writes. */
     }
-    return node->context.members->voters_named
-               ? orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns
-               : orr_era_awaited_mate(node) == NULL;
+    return orr_era_awaited_mate(node) == NULL &&
+           (!node->context.members->voters_named ||
+            orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns);
+}
+
+bool
+orr_era_takes_part(const OrrNode *node)
+{
+    return orr_node_lww_must_begin(node) || node->lww.inside->has_proposed;
+}
+
+bool
+orr_era_is_pending(const OrrNode *node)
+{
+    return node->lww.machine == NULL && (orr_era_takes_part(node) || is_allowed_by_log(node));
 }
 
 void
@@ -211,15 +220,17 @@ has_released(const OrrNode *node, const OrrLwwMate *mate)
            (mate->flags & ORR_ERA_AGREES) == 0 && member != NULL && !member->probe.disk_failed;
 }
 
-/* A proposal binds its proposer until no mate can complete it. A Raft log never takes one back.
- */
+/* A proposal binds its proposer until no mate can complete it. A node that has joined the Raft
+ * log knows whether it has a request of an earlier process. */
 void
 orr_era_withdraw_proposal(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
 
     if (!self->has_proposed || self->proposal != 0 || orr_era_has_agreed(self) ||
-        self->challenge != 0 || node->role.forgotten || node->context.members->voters_named) {
+        self->challenge != 0 || node->role.forgotten || self->has_asked ||
+        is_allowed_by_log(node) ||
+        (node->context.members->voters_named && !node->consensus->joined)) {
         self->recall = 0;
         return;
     }

@@ -9,6 +9,7 @@
  * To lww. The primary proposes the change, and begins it when all replicas have agreed. A
  * replica that has agreed and is then elected begins it before it serves: the old primary may
  * have done so, and async writes cannot be merged. So the replica syncs its agreement first.
+ * Under raft the primary then asks the log, whose entry binds every later primary.
  * Release 0.2.0 neither proposes nor agrees, so a shard with such a member does not change.
  * An empty primary may have lost its era with its data, and begins lww without a silent mate.
  *
@@ -163,11 +164,11 @@ propose(OrrNode *node, uint64_t proposal, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
 
+    self->proposal = proposal != 0 ? proposal : orr_rng_next(&node->context.rng) | 1;
     for (guint i = 0; i < self->mates->len; i++) {
         const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
 
-        if (proposal == 0 || mate->echo != proposal || (mate->flags & ORR_ERA_AGREES) == 0) {
-            self->proposal = proposal != 0 ? proposal : orr_rng_next(&node->context.rng) | 1;
+        if (mate->echo != self->proposal || (mate->flags & ORR_ERA_AGREES) == 0) {
             orr_era_store_proposal(node, out);
             return AWAITS_AGREEMENT;
         }
@@ -342,6 +343,8 @@ enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
 
     orr_era_enter(node, era);
     node->lww.inside->agreed.primary = (OrrId){0};
+    node->lww.inside->proposal = 0;
+    node->lww.inside->has_asked = false;
     orr_era_sync(node, out);
     orr_era_tell_again(node);
     orr_node_sync_data_view(node);
@@ -431,9 +434,10 @@ follow_era(OrrNode *node, OrrEffects *out)
         orr_era_list_before_drop(node);
     }
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
+        bool has_served_since = node->role.has_led && orr_era_has_later_writes(node, &era);
+
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
-                        ((context->data_epoch == era.epoch || !node->role.has_led) &&
-                         context->offset < era.offset) ||
+                        (!has_served_since && context->offset < era.offset) ||
                         (era.epoch != 0 && may_have_other_history(node));
         self->doubts_era |= self->filling && has_missed_change(node);
         orr_node_clear_loss(node, out); /* a mate has the data */
@@ -462,8 +466,8 @@ may_begin_era(OrrNode *node, OrrEffects *out)
             self->obstacle = AWAITS_PROMISE;
             return false;
         }
+        self->has_asked = true;
     }
-    self->asked_in = orr_node_self(node)->shard->epoch;
     if (self->allowed != next.era.number &&
         orr_map_propose(node, &next, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         self->obstacle = "the cluster has not agreed to the change";
@@ -517,10 +521,10 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
         if (self->obstacle == NULL && !is_lww && !orr_era_announce(node, has_announced, out)) {
             return;
         }
-        if (self->obstacle == NULL && may_begin_era(node, out) && !is_lww) {
+        if (self->obstacle == NULL && !is_lww) {
             self->obstacle = propose(node, proposal, out);
         }
-        if (self->obstacle == NULL) {
+        if (self->obstacle == NULL && may_begin_era(node, out)) {
             begin_era(node, out);
         }
     }

@@ -90,7 +90,7 @@ typedef struct OrrLwwInside {
         bool has_changed; /* since the log got it */
         bool is_binding;  /* This node was elected with the agreement, and must begin lww. */
     } agreed;
-    uint64_t asked_in;   /* This process has last asked for the next era in that epoch. */
+    bool has_asked;      /* This primary has asked the Raft log for the change to lww. */
     uint64_t last_epoch; /* The shard had this epoch in the last step. */
     OrrTime last_lease;  /* The node had a lease until then in the last step. */
     /* After its start, the member waits so long for a node with the same slots. This is 0
@@ -224,6 +224,10 @@ bool orr_era_has_later_writes(const OrrNode *node, const OrrEra *era);
 bool orr_era_may_complete(OrrNode *node);
 /* Returns a mate whose agreement a bound primary waits for, or NULL. */
 const OrrMember *orr_era_awaited_mate(const OrrNode *node);
+/* True if this node has proposed the change to lww, or is bound to it. */
+bool orr_era_takes_part(const OrrNode *node);
+/* True if some member may complete the change to lww without a new proposal. */
+bool orr_era_is_pending(const OrrNode *node);
 void orr_era_store_proposal(OrrNode *node, OrrEffects *out);
 void orr_era_withdraw_proposal(OrrNode *node);
 void orr_era_update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out);

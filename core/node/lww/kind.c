@@ -399,6 +399,7 @@ forget(OrrNode *node)
 const OrrEraChange orr_era_change = {
     .settle = settle,
     .is_due = orr_node_lww_must_begin,
+    .is_pending = orr_era_is_pending,
     .awaited = orr_era_awaited_mate,
     .flush = orr_node_lww_flush,
     .release = orr_node_lww_release,

@@ -484,8 +484,7 @@ static bool
 repeats_status(const OrrNode *node)
 {
     return node->lww.inside != NULL &&
-           (node->lww.machine != NULL || orr_node_wants_lww(node) ||
-            orr_node_lww_must_begin(node) || node->lww.inside->has_proposed);
+           (node->lww.machine != NULL || orr_node_wants_lww(node) || orr_era_takes_part(node));
 }
 
 void

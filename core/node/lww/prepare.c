@@ -251,8 +251,10 @@ lacks_room(const OrrNode *node)
 void
 orr_prepare_step(OrrNode *node)
 {
+    /* A node that forgot its failed copy would be bound to the change again. */
     bool needed = node->lww.machine == NULL &&
-                  (orr_node_wants_lww(node) || orr_node_lww_must_begin(node));
+                  (orr_node_wants_lww(node) || orr_node_lww_must_begin(node) ||
+                   (orr_prepare_has_failed(node) && orr_era_is_pending(node)));
     OrrLwwCopy *self = node->lww.inside->copy;
 
     if (self != NULL && (!needed || must_begin_again(node, self))) {

@@ -186,7 +186,7 @@ static void
 log_async_era(OrrNode *node)
 {
     if (node->lww.inside->era.number > 0 || node->lww.inside->was_blank ||
-        node->lww.inside->has_proposed || orr_node_lww_must_begin(node)) {
+        orr_era_takes_part(node)) {
         orr_era_log(node);
     }
 }
@@ -234,8 +234,7 @@ import_end(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
 
-    return (self->has_proposed || orr_node_lww_must_begin(node)) &&
-                   node->context.data_epoch == self->era.epoch
+    return orr_era_takes_part(node) && node->context.data_epoch == self->era.epoch
                ? MAX(self->era.offset, node->context.offset)
                : self->era.offset;
 }
@@ -322,11 +321,13 @@ void
 orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
 {
     const OrrLwwInside *self = node->lww.inside;
+    bool has_led = node->context.data_epoch == node->role.last_led.epoch;
+    bool has_later_writes = orr_era_has_later_writes(node, era);
     bool drops_later_data = self->filling && node->context.data_epoch > era->epoch;
-    bool took_part = (self->has_proposed || orr_node_lww_must_begin(node)) &&
-                     !orr_era_has_later_writes(node, era);
+    bool took_part = orr_era_takes_part(node) && !has_later_writes;
 
-    if ((orr_node_is_primary(node) || drops_later_data) && !took_part) {
+    if ((orr_node_is_primary(node) || drops_later_data || (has_led && has_later_writes)) &&
+        !took_part) {
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_KEYSPACE_SLOTS - 1},
                                   0, out);
         orr_replication_lose_deletes(node->replication, UINT64_MAX, is_any_slot, NULL, out);
@@ -336,8 +337,6 @@ orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
         }
     } else if (orr_node_is_primary(node) && node->context.data_epoch < era->epoch) {
         /* This node has yet to hear of its successor, which may be any of its replicas. */
-        bool has_led = node->context.data_epoch == node->role.last_led.epoch;
-
         orr_replication_lose_after(node->replication, has_led ? node->role.last_led.copied : 0,
                                    true, out);
     } else if (self->filling) {
