@@ -95,6 +95,19 @@ orr_era_has_later_writes(const OrrNode *node, const OrrEra *era)
     return era->epoch != 0 && node->context.offset > 0 && last_written_epoch(node) > era->epoch;
 }
 
+uint64_t
+orr_era_data_epoch(const OrrNode *node, const OrrEra *era)
+{
+    const OrrLineage *lineage = orr_replication_lineage(node->replication);
+
+    for (size_t i = lineage->count; i-- > 0 && !orr_era_has_later_writes(node, era);) {
+        if (lineage->histories[i].epoch <= MIN(era->epoch, node->context.data_epoch)) {
+            return lineage->histories[i].epoch;
+        }
+    }
+    return node->context.data_epoch;
+}
+
 /* A node that has lost its data begins lww in another way (era.c). */
 static void
 bind_primary(OrrNode *node, bool moves_keys)

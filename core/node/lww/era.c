@@ -436,7 +436,7 @@ follow_era(OrrNode *node, OrrEffects *out)
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
         bool has_served_since = node->role.has_led && orr_era_has_later_writes(node, &era);
 
-        self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
+        self->filling = context->offset == 0 || orr_era_data_epoch(node, &era) < era.epoch ||
                         (!has_served_since && context->offset < era.offset) ||
                         (era.epoch != 0 && may_have_other_history(node));
         self->doubts_era |= self->filling && has_missed_change(node);

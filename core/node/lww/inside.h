@@ -220,6 +220,8 @@ orr_era_has_agreed(const OrrLwwInside *self)
 
 /* True if this node has async writes of a later epoch than the data that began `era`. */
 bool orr_era_has_later_writes(const OrrNode *node, const OrrEra *era);
+/* Returns the epoch of this node's data. Epochs after that of `era` count only with writes. */
+uint64_t orr_era_data_epoch(const OrrNode *node, const OrrEra *era);
 /* True if a primary that is bound may begin lww now. */
 bool orr_era_may_complete(OrrNode *node);
 /* Returns a mate whose agreement a bound primary waits for, or NULL. */

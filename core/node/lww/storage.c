@@ -234,7 +234,7 @@ import_end(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
 
-    return orr_era_takes_part(node) && node->context.data_epoch == self->era.epoch
+    return orr_era_takes_part(node) && orr_era_data_epoch(node, &self->era) == self->era.epoch
                ? MAX(self->era.offset, node->context.offset)
                : self->era.offset;
 }
@@ -335,7 +335,7 @@ orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
             era->epoch) { /* A restart forgets deletes that found nothing. */
             orr_replication_lose_unknown(node->replication);
         }
-    } else if (orr_node_is_primary(node) && node->context.data_epoch < era->epoch) {
+    } else if (orr_node_is_primary(node) && orr_era_data_epoch(node, era) < era->epoch) {
         /* This node has yet to hear of its successor, which may be any of its replicas. */
         orr_replication_lose_after(node->replication, has_led ? node->role.last_led.copied : 0,
                                    true, out);
