@@ -173,7 +173,6 @@ draw_late_verdict(Timeline *self)
     unsigned owner = draw->home;
     unsigned other = draw->away;
 
-    sim_templates_add(templates, "idle-slot", "%u", (draw->busy.last + 1u) % ORR_SLOT_COUNT);
     set_ends(draw, owner, other);
     sim_draw_narrow_operations(self);
     sim_draw_from(self, sim_hunt_detours, "{source}", cut_ms, healed_ms - cut_ms);

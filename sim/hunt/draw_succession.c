@@ -26,6 +26,22 @@ static const SimHuntRow changes[] = {
     {0},
 };
 
+/* An open slot holds the change back, so that a replica can miss both its closing and the
+ * proposal. */
+static const SimHuntRow held_changes[] = {
+    {1,
+     "admin {source} CLUSTER SETSLOT {idle-slot} MIGRATING {target}; "
+     "admin shard {shard} CONFIG SET active-replica yes",
+     HUNT_TUNABLE | HUNT_SHARDS, HUNT_CACHE | HUNT_LWW, BOTH_KINDS | HUNT_KEY_MOVES, LAST_KIND},
+    {0},
+};
+
+static const SimHuntRow releases[] = {
+    {1, "admin primary of shard {shard} CLUSTER SETSLOT {idle-slot} STABLE", 0, 0, 0,
+     "admin primaries CLUSTER SETSLOT {idle-slot} STABLE"},
+    {0},
+};
+
 static const SimHuntRow lags[] = {
     {1, "cut primary of shard {shard} {->|<->} {node}  for {lasts}", 0, 0, 0, NULL},
     {0},
@@ -65,6 +81,41 @@ draw_reaction(Timeline *self, const char *successor)
     }
 }
 
+static void
+draw_change(Timeline *self, unsigned begin_ms, unsigned lasts_ms)
+{
+    SimDraw *draw = self->draw;
+    guint lines = self->lines->len;
+
+    if (sim_templates_chance(&draw->templates, 40)) {
+        sim_draw_from(self, held_changes, "", FIRST_MS, 0);
+    }
+    if (self->lines->len == lines) {
+        sim_draw_from(self, changes, "", begin_ms, 0);
+        return;
+    }
+    sim_draw_aim_at(draw, draw->home);
+    sim_draw_from(self, releases, "", begin_ms, 0);
+    sim_draw_from(self, releases, "",
+                  begin_ms + sim_templates_below(&draw->templates, lasts_ms), 0);
+}
+
+/* The old primary returns soon, and may fail again. */
+static void
+draw_failure(Timeline *self, const char *primary, unsigned at_ms, unsigned lasts_ms)
+{
+    SimDraw *draw = self->draw;
+    bool is_short = sim_templates_chance(&draw->templates, 50);
+    unsigned away_ms = is_short ? sim_draw_between_ms(draw, 1, 250) : lasts_ms;
+
+    sim_draw_from(self, failures, primary, at_ms, away_ms);
+    if (is_short && sim_templates_chance(&draw->templates, 50)) {
+        sim_draw_from(self, failures, primary,
+                      at_ms + away_ms + sim_draw_between_ms(draw, 10, 150),
+                      sim_draw_between_ms(draw, 150, 300));
+    }
+}
+
 bool
 sim_draw_succession(Timeline *self)
 {
@@ -79,18 +130,19 @@ sim_draw_succession(Timeline *self)
     }
     sim_draw_aim_at(draw, draw->home);
     sim_draw_from(self, slow_networks, "", FIRST_MS, begin_ms + lasts_ms);
-    sim_draw_from(self, changes, "", begin_ms, 0);
+    draw_change(self, begin_ms, lasts_ms);
     sim_draw_aim_at(draw, draw->home);
-    if (sim_templates_chance(templates, 40)) {
+    if (sim_templates_chance(templates, 60)) {
         sim_draw_from(self, lags, "{replica}", begin_ms + draw_latencies_ms(draw, 7), lasts_ms);
     }
-    sim_draw_from(self, failures, draw->cluster->nodes[shard->primary].name,
-                  begin_ms + draw_latencies_ms(draw, 10), lasts_ms);
+    draw_failure(self, draw->cluster->nodes[shard->primary].name,
+                 begin_ms + draw_latencies_ms(draw, 10), lasts_ms);
     for (unsigned i = 1; i < shard->node_count; i++) {
         for (unsigned count = sim_templates_number(templates, "{1|1|2}"); count > 0; count--) {
             draw_reaction(self, draw->cluster->nodes[shard->nodes[i]].name);
         }
     }
-    draw->settle_ms = begin_ms + lasts_ms + sim_draw_between_ms(draw, 200, 400);
+    draw->settle_ms =
+        MAX(begin_ms + lasts_ms, self->last_ms) + sim_draw_between_ms(draw, 200, 400);
     return true;
 }

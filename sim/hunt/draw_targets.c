@@ -90,6 +90,7 @@ add_slots(SimDraw *self)
                       MIN(first + 15, last), last);
     sim_templates_add(lists, "first-slot", "%u..%u", first, first);
     sim_templates_add(lists, "close-slot", "CLUSTER SETSLOT %u STABLE", first);
+    sim_templates_add(lists, "idle-slot", "%u", (last + 1u) % ORR_SLOT_COUNT);
     sim_templates_add(lists, "one-slot", "%u", first + first % 3);
     sim_templates_add(lists, "set-slot", "CLUSTER SETSLOT %u", first + first % 3);
     sim_templates_add(lists, "many-slots", "%u..%u", first,
