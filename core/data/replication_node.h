@@ -21,6 +21,10 @@ void orr_replication_set_provisional(OrrReplication *self, bool provisional, boo
 /* The function gets each record of the stream before the keyspace does, with the context of the
  * sink. */
 void orr_replication_watch(OrrReplication *self, OrrRecordFunc before_apply);
+/* The primary sends nothing more to this member. Call it when the member is forgotten: it gets
+ * no table of open slots then, and could be elected later with keys that it takes for strays.
+ */
+void orr_replication_detach(OrrReplication *self, const OrrId *member);
 /* The replica cannot say how old its data is until it has caught up with its primary again. */
 void orr_replication_forget_age(OrrReplication *self);
 /* If this replica waits for the answer to its SYNC_REQUEST, it repeats the request soon. */

@@ -83,6 +83,17 @@ detach(OrrReplication *self, Replica *replica)
 }
 
 void
+orr_replication_detach(OrrReplication *self, const OrrId *member)
+{
+    size_t index;
+    Replica *replica = find_replica(self, member, &index);
+
+    if (replica != NULL) {
+        detach(self, replica);
+    }
+}
+
+void
 orr_primary_detach_all(OrrReplication *self)
 {
     self->replica_count = 0;

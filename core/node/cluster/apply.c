@@ -1,6 +1,7 @@
 #include "node/cluster/apply.h"
 
 #include "base/like.h"
+#include "data/replication_node.h"
 #include "membership/lease_length.h"
 #include "membership/members.h"
 #include "node/internal.h"
@@ -58,12 +59,25 @@ forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
             OrrTime until = node->now.mono_ns + shortest_ban_ns(node, member);
 
             orr_members_forget(node->context.members, node->now.mono_ns, member);
+            orr_replication_detach(node->replication, &member->id);
             member->ban_until = MAX(member->ban_until, until);
             orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &member->id, "by an administrator",
                            out);
             verdict = ORR_MERGE_FORGOTTEN;
             node->saved.members_at = node->now.mono_ns; /* A restart must not undo it. */
         }
+    }
+    return verdict;
+}
+
+static OrrMerge
+merge_member(OrrNode *node, const OrrMemberRecord *record)
+{
+    OrrMerge verdict =
+        orr_members_merge_member(node->context.members, node->now.mono_ns, record);
+
+    if (verdict == ORR_MERGE_FORGOTTEN) {
+        orr_replication_detach(node->replication, &record->id);
     }
     return verdict;
 }
@@ -229,8 +243,7 @@ apply_change(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     case ORR_MAP_JOIN:
         return admit(node, &change->member, out);
     case ORR_MAP_MEMBER:
-        return orr_members_merge_member(node->context.members, node->now.mono_ns,
-                                        &change->member);
+        return merge_member(node, &change->member);
     case ORR_MAP_FORGET:
         return forget(node, &change->forget, out);
     case ORR_MAP_REPLICATE:
