@@ -47,6 +47,15 @@ shortest_ban_ns(const OrrNode *node, const OrrMember *member)
                : 0;
 }
 
+/* A node restores its members before it has a stream. */
+static void
+stop_stream(OrrNode *node, const OrrId *member)
+{
+    if (node->replication != NULL) {
+        orr_replication_detach(node->replication, member);
+    }
+}
+
 static OrrMerge
 forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
 {
@@ -59,7 +68,7 @@ forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
             OrrTime until = node->now.mono_ns + shortest_ban_ns(node, member);
 
             orr_members_forget(node->context.members, node->now.mono_ns, member);
-            orr_replication_detach(node->replication, &member->id);
+            stop_stream(node, &member->id);
             member->ban_until = MAX(member->ban_until, until);
             orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &member->id, "by an administrator",
                            out);
@@ -77,7 +86,7 @@ merge_member(OrrNode *node, const OrrMemberRecord *record)
         orr_members_merge_member(node->context.members, node->now.mono_ns, record);
 
     if (verdict == ORR_MERGE_FORGOTTEN) {
-        orr_replication_detach(node->replication, &record->id);
+        stop_stream(node, &record->id);
     }
     return verdict;
 }
