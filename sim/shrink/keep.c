@@ -192,7 +192,7 @@ sim_shrink_mark_kept(SimShrink *self)
     if (self->reason.check == SIM_CHECK_ANSWERS) {
         sim_draft_walk(self->draft, pin_script, &self->reason);
     }
-    if (!sim_check_is_rule(self->reason.check) && at != NULL &&
+    if (sim_reason_needs_recovery(self->reason.check) && at != NULL &&
         sim_phrase_time(at, &settle_ns) && settle_ns <= self->reason.at_ns) {
         sim_draft_find(settle, "at")->pinned = true;
         if ((!self->reason.safety || self->keeps_times) && timeline != NULL) {

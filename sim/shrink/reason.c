@@ -279,11 +279,18 @@ set_state(const SimWorld *world, SimReason *reason)
     }
 }
 
+bool
+sim_reason_needs_recovery(SimSentenceKind check)
+{
+    /* A lost delete is excused by the ledger of a node that has returned. */
+    return !sim_check_is_rule(check) || check == SIM_CHECK_NO_DELETED_KEY_RETURNS;
+}
+
 /* A rule of every moment has no excuse, so it needs no signs. */
 static void
 set_signs(SimWorld *world, const SimItem *item, const SimWitness *witness, SimReason *reason)
 {
-    if (sim_check_is_rule(item->check->kind)) {
+    if (!sim_reason_needs_recovery(item->check->kind)) {
         return;
     }
     set_state(world, reason);

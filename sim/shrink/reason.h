@@ -57,6 +57,8 @@ typedef struct SimWitness {
     bool passed_over;
 } SimWitness;
 
+/* True if the check may fail in a sound cluster that has not recovered from its faults. */
+bool sim_reason_needs_recovery(SimSentenceKind check);
 /* After each event. */
 void sim_reason_watch(SimWorld *world, SimWitness *witness);
 /* Appends a SimReason to `reasons` for each check that has failed and is not yet in `seen`,

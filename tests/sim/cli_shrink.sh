@@ -141,6 +141,24 @@ settle: {at: 5s}
 eventually:
   - within 10s of settle: every slot has exactly one owner
 EOT
+cat >"$dir/deletes.yaml" <<'EOT'
+scenario: a power cut takes deletes that no disk had
+version: 1
+run: 12s
+cluster:
+  nodes: n1..n3
+  shards: {a: n1 n2, b: n3}
+  settings: {node-timeout: 500ms, appendfsync: everysec, voters: all}
+workload:
+  - fading: clients 1 rate 40/s keys uniform 200 preload 200 only slots 0..63 mix del 1 get 1 until 9s
+timeline:
+  - 1s: cut n1 -> n2
+  - 2s: isolate n1
+  - 3500ms: power off n2  restart after 100ms
+settle: {at: 6s}
+always:
+  - no deleted key returns
+EOT
 
 # keeps FILE MUST MUST-NOT ARGUMENTS...: the new file matches each line of MUST, and not MUST-NOT
 keeps() {
@@ -159,6 +177,7 @@ keeps premises $'clock n. wall jump 1s for\nslowlog-max' 'rebalance' --pin 'cloc
 keeps premises $'rebalance slots [0-9.]+ to n\nmono jump\ncut n. <-> n' 'random|exp |[0-9](m|ns)( |:|$)' --runs 2
 keeps heal $'loss n1\nheal lossy' 'pause'
 keeps repair $'DELSLOTS\nADDSLOTS 7' 'pause|stop n'
+keeps deletes $'^settle:\npower off' 'isolate|cut n'
 keeps script $'SET k 1\nINCR k' 'run: 9s'
 "$orrery" shrink --pin 'kill n9' "$dir/heal.yaml" >"$dir/out" 2>&1
 [ $? -eq 64 ] && grep -q 'no line of .* contains `kill n9`' "$dir/out" || complain "a pin without a line is accepted"
