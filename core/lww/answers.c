@@ -81,6 +81,10 @@ on_want(OrrLww *self, Peer *peer, MessageKind kind, OrrLwwReader *reader)
     if (reader->failed) {
         return ORR_MALFORMED;
     }
+    /* The peer must hear of the floor before values that may lack a dropped delete. */
+    if (lww_is_outdated(self, peer->seen, self->floor)) {
+        orr_lww_send_beat(self, peer);
+    }
     if (orr_lww_offer(self, peer)) { /* otherwise the peer gives up, and compares again */
         self->requests_sync = true;
         send_values(self, peer, CLAMP(size, 1, ORR_LWW_MESSAGE_SIZE));

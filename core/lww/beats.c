@@ -363,8 +363,8 @@ cache_flags(const OrrLww *self)
            (self->cache.hurry_beats > 0 ? BEAT_HURRY : 0);
 }
 
-static void
-send_beat(OrrLww *self, Peer *peer)
+void
+orr_lww_send_beat(OrrLww *self, Peer *peer)
 {
     GByteArray *bytes = self->message;
 
@@ -413,7 +413,7 @@ orr_lww_beat(OrrLww *self)
     update_shown(self);
     orr_lww_store_marks(self);
     for (guint i = 0; i < self->peers->len; i++) {
-        send_beat(self, lww_peer_at(self, i));
+        orr_lww_send_beat(self, lww_peer_at(self, i));
     }
 }
 

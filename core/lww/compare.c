@@ -252,6 +252,9 @@ finish(OrrLww *self, Peer *peer)
 
     if (self->compare.sync.cause == ORR_LWW_REBUILD) {
         finish_rebuild(self, peer);
+    } else if (lww_is_below_floor(self, peer)) {
+        end(self, peer, false); /* The peer may have dropped a delete since the start. */
+        return;
     }
     if (orr_lww_merge_postponed(self, &source) != ORR_OK) {
         end(self, peer, false);

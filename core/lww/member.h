@@ -565,6 +565,7 @@ bool orr_lww_is_waited_for(const OrrLww *self, const Peer *peer);
 bool orr_lww_has_earlier(const OrrLww *self, const Marks *marks, const OrrId *node,
                          uint64_t incarnation);
 void orr_lww_beat(OrrLww *self);
+void orr_lww_send_beat(OrrLww *self, Peer *peer);
 OrrStatus orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *reader);
 
 /* compare.c */

@@ -1,6 +1,7 @@
 /* The source of a repair may die after any message, so each state of the receiver must have the
  * values of renamed keys. */
 #include "lww/host.h"
+#include "lww/member.h"
 #include "lww_rig.h"
 
 #define S ORR_NS_PER_S
@@ -199,7 +200,49 @@ test_a_member_catches_up_under_steady_writes(void)
     rig_clear(&rig);
 }
 
+/* A source can take the floor of a third member while its own vectors still leave a returning
+ * member out. The test sets these vectors, because that moment is short. */
+static void
+test_the_source_drops_a_delete_during_a_comparison(void)
+{
+    const OrrLww *asker;
+    OrrLww *source;
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig.config.backlog_size = 500;
+    rig.config.compare_bytes_per_s = 50000;
+    rig_restart_all(&rig);
+    source = rig.members[0].lww;
+    asker = rig.members[1].lww;
+    rig_set(&rig, 0, "gone", "old");
+    rig_run(&rig, 5 * S);
+    rig_cut(&rig, 1, true);
+    rig_set(&rig, 0, "gone", NULL);
+    for (unsigned i = 0; i < KEYS; i++) {
+        g_autofree char *key = g_strdup_printf("other%u", i);
+
+        rig_set(&rig, 0, key, "a value that fills the backlog");
+    }
+    rig_run(&rig, 5 * S);
+    rig_cut(&rig, 1, false);
+    while (asker->compare.stage == COMPARE_NONE || asker->compare.stage == COMPARE_ASKED) {
+        rig_run(&rig, ORR_NS_PER_MS);
+    }
+    orr_marks_copy(source->stable, source->seen);
+    orr_marks_join(source->floor, source->seen);
+    orr_lww_sweep(source);
+    T_EQ(rig_view(&rig, 0).keys, KEYS);
+
+    rig_run(&rig, 20 * S);
+    T_STR_EQ(rig_get(&rig, 0, "gone"), "-");
+    T_STR_EQ(rig_get(&rig, 1, "gone"), "-");
+    T_TRUE(rig_is_equal(&rig));
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_the_source_drops_a_delete_during_a_comparison),
     TEST(test_a_member_catches_up_under_steady_writes),
     TEST(test_a_small_slot_arrives_whole),
     TEST(test_a_small_slot_brings_its_later_writes),
