@@ -192,7 +192,7 @@ is_outdated_copy(const ModelHost *host, const ModelKey *key, const ModelData *fo
     OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), key->slot);
 
     return !owns_slot(host, slot) && orr_node_lww(host->host->node) == NULL &&
-           key->tip->shard != host->shard && !sim_model_same(found, &key->tip->after, 0);
+           key->tip->shard != host->shard && !sim_model_is_result(host->model, key->tip, found);
 }
 
 /* A replica that lacks a key of an open slot sends its client to the target, also if it only
