@@ -455,6 +455,8 @@ take(EpochVote *self, OrrNow now, OrrEffects *out)
     orr_epoch_vote_withdraw(self, out);
     move(self, IDLE);
     context->current_epoch++;
+    /* The voters of an earlier attempt do not know this epoch, and may elect a rival in it. */
+    orr_lease_drop(&self->leases, now.mono_ns);
     orr_lease_elected(&self->leases, now.mono_ns, ORR_NEVER, NULL, 0);
     self->base.sink.won(self->base.sink.owner, now, context->current_epoch, ORR_NEVER, out);
     if (!gone) {
