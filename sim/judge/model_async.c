@@ -228,6 +228,26 @@ find_partly_merged(const ModelSight *sight)
     return fits && first != last ? first : NULL;
 }
 
+/* A move brings a hash field by field. So a successor that may lack the whole key, and was
+ * catching up with that move, may have some of its fields. */
+static bool
+is_partly_imported(const ModelSight *sight)
+{
+    const ModelKey *key = sight->key;
+    const ModelWrite *start = model_write_at(key->writes, 0);
+    const ModelWrite *exported = key->tip;
+    uint64_t version = orr_slotmap_get(sim_host_slotmap(sight->host->host), key->slot).version;
+    bool fits = sight->found->type == MODEL_HASH && find_unexcused(sight, start) == NULL;
+
+    while (exported != start && exported->slot_version >= version) {
+        exported = exported->parent;
+    }
+    for (uint32_t i = 0; fits && i < sight->found->count; i++) {
+        fits = has_field_of(sight->found, &sight->found->items[i].name, start, exported);
+    }
+    return fits;
+}
+
 /* Writes can have equal results. The model prefers the one that loses the least. */
 static void
 explain(const ModelSight *sight)
@@ -264,6 +284,8 @@ explain(const ModelSight *sight)
         move_tip(sight, best, is_cache);
     } else if (unexcused != NULL) {
         fail_lost(sight, unexcused);
+    } else if (sight->is_primary && is_partly_imported(sight)) {
+        key->is_ignored = true;
     } else {
         g_autofree char *expected = sim_model_name_data(&key->tip->after, sight->now_ms);
 
