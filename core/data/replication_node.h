@@ -11,6 +11,9 @@ bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *membe
 
 /* True if this primary would answer that SYNC_REQUEST with its data, now or later. */
 bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *request);
+/* True if the sender of that SYNC_REQUEST has data that this primary has lost, and a hand-over
+ * would drop writes that the primary has taken since. */
+bool orr_replication_has_diverged(const OrrReplication *self, const OrrMessage *request);
 
 /* From now on only a full copy can bring these data and an earlier copy of them into step. The
  * mark is in the lineage, so it is stored, and passed on with the data. */

@@ -201,6 +201,15 @@ lost_own_epoch(const OrrReplication *self, const OrrLineage *asker)
            orr_lineage_newest(asker)->epoch >= self->epoch;
 }
 
+/* A primary that was emptied knows nothing of the histories before. Otherwise an unrelated
+ * lineage is one that has dropped out of the primary's own. */
+static bool
+may_be_from_before_loss(const OrrReplication *self, const OrrLineage *asker)
+{
+    return self->ignores_own_epoch || self->counters.lost_data ||
+           !orr_lineage_is_older(asker, &self->lineage);
+}
+
 static Verdict
 judge(const OrrReplication *self, const OrrLineage *asker)
 {
@@ -226,10 +235,8 @@ judge(const OrrReplication *self, const OrrLineage *asker)
                    ? VERDICT_BEHIND
                    : VERDICT_COPY;
     case ORR_KINSHIP_UNRELATED:
-        /* a primary that was emptied knows nothing of the histories before */
         return !naive && asker->offset > (self->provisional ? 0 : self->lineage.offset) &&
-                       (self->ignores_own_epoch || self->counters.lost_data ||
-                        !orr_lineage_is_older(asker, &self->lineage))
+                       may_be_from_before_loss(self, asker)
                    ? VERDICT_BEHIND
                    : VERDICT_COPY;
     }
@@ -258,6 +265,24 @@ orr_replication_would_send(const OrrReplication *self, const OrrMessage *request
     return self->role == ORR_REPLICATION_LEADING && request->sync.epoch <= self->epoch &&
            orr_lineage_decode(request->sync.records, &asker) == ORR_OK &&
            judge(self, &asker) != VERDICT_BEHIND;
+}
+
+bool
+orr_replication_has_diverged(const OrrReplication *self, const OrrMessage *request)
+{
+    OrrLineage asker;
+    OrrKinship kinship;
+
+    if (self->role != ORR_REPLICATION_LEADING || self->provisional ||
+        request->sync.epoch > self->epoch ||
+        epoch_of_last_write(&self->lineage) < self->epoch ||
+        orr_lineage_decode(request->sync.records, &asker) != ORR_OK || asker.offset == 0) {
+        return false;
+    }
+    kinship = orr_lineage_compare(&asker, &self->lineage).kinship;
+    return kinship == ORR_KINSHIP_UNRELATED
+               ? may_be_from_before_loss(self, &asker)
+               : kinship == ORR_KINSHIP_DIVERGED && judge(self, &asker) == VERDICT_BEHIND;
 }
 
 /* A replica may have applied more than its disk has: its first acknowledgement says so. */

@@ -290,6 +290,10 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         orr_node_on_handover(node, peer, message, out);
         break;
     case ORR_BODY_SYNC:
+        if (message->type == ORR_MESSAGE_SYNC_REQUEST &&
+            orr_copies_refuse_diverged(node, peer, message, out)) {
+            break;
+        }
         if (message->type == ORR_MESSAGE_SYNC_REQUEST && !can_copy(node, peer, message)) {
             orr_copies_note_request(node, peer, message);
             orr_node_trace(

@@ -3,7 +3,7 @@
 
 #define CLOSINGS 3u /* The cluster may not be ready for an operator's first attempt. */
 #define NEEDS_UPGRADE (HUNT_OLD_NODES | HUNT_REMOVED | HUNT_KEY_MOVES | BOTH_KINDS)
-#define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES | HUNT_FEW_NODES)
+#define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES)
 
 /* The operators finish their work after the faults. Some runs then restart every node, so that
  * the checks see the files and not only the memory. */
@@ -36,10 +36,18 @@ sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
         g_ptr_array_add(closings,
                         sim_templates_expand(&draw->templates, "failover {orphans} force"));
     }
-    /* In a small cluster, all seeds of a spare may have moved or left before it joins. */
-    if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS) {
+    /* All seeds of a spare may have moved or left before it joins, unless it has many. */
+    if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS &&
+        ((draw->traits & HUNT_FEW_NODES) != 0 ||
+         sim_draft_get(draw->draft, "cluster.seeds") != NULL)) {
         g_ptr_array_add(closings,
-                        sim_templates_expand(&draw->templates, "meet {spares} via {roamer}"));
+                        sim_templates_expand(&draw->templates,
+                                             "meet {spares} via {nodes} except {leaver}"));
+    }
+    /* A forgotten replica may return with data that its shard has lost and replaced since. */
+    if ((draw->traits & HUNT_REMOVED) != 0 &&
+        (draw->traits & (HUNT_WIPED | HUNT_LOST_DISK | HUNT_POWER)) != 0) {
+        g_ptr_array_add(closings, g_strdup("failover diverged replicas force"));
     }
     /* A node of 0.1.0 may have entered a shard of lww, which then waits for its upgrade. */
     if ((draw->traits & (NEEDS_UPGRADE | HUNT_ENDS_LWW)) == NEEDS_UPGRADE) {

@@ -37,6 +37,7 @@ typedef enum SimTargetKind {
     SIM_TARGET_ORPHAN,        /* the same, if its primary has left the shard */
     SIM_TARGET_OWNER,         /* whoever serves slot `index` now */
     SIM_TARGET_FORGOTTEN,     /* These nodes know that they are forgotten. */
+    SIM_TARGET_DIVERGED,      /* A primary refuses these replicas, which have its lost data. */
     SIM_TARGET_PRIMARIES,     /* all primaries now */
     SIM_TARGET_ALL_REPLICAS,  /* all replicas now */
     SIM_TARGET_VOTERS,        /* all who may vote now */

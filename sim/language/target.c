@@ -252,6 +252,9 @@ read_role(SimParse *parse, bool *tried)
     if (take_words(parse, "forgotten", "nodes")) {
         return target_new(parse, SIM_TARGET_FORGOTTEN, 0);
     }
+    if (take_words(parse, "diverged", "replicas")) {
+        return target_new(parse, SIM_TARGET_DIVERGED, 0);
+    }
     if (take_words(parse, "owner", "of")) {
         return owner_of_slot(parse);
     }

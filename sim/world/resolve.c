@@ -167,6 +167,7 @@ sim_target_shard(SimWorld *world, const SimTarget *target)
     case SIM_TARGET_ALL:
     case SIM_TARGET_OWNER:
     case SIM_TARGET_FORGOTTEN:
+    case SIM_TARGET_DIVERGED:
     case SIM_TARGET_PRIMARIES:
     case SIM_TARGET_ALL_REPLICAS:
     case SIM_TARGET_VOTERS:
@@ -210,6 +211,19 @@ is_in_named_shard(const SimWorld *world, const OrrNodeView *view)
 }
 
 static bool
+is_refused(const SimWorld *world, const OrrId *replica)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        const SimHost *host = &world->hosts[i];
+
+        if (host->node != NULL && orr_node_refuses_replica(host->node, replica)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
 matches(SimWorld *world, const SimTarget *target, const SimHost *host)
 {
     const OrrNodeView *view = sim_host_view(&world->hosts[host->index]);
@@ -222,6 +236,8 @@ matches(SimWorld *world, const SimTarget *target, const SimHost *host)
         return view != NULL && view->role == ORR_ROLE_REPLICA;
     case SIM_TARGET_FORGOTTEN:
         return view != NULL && host->node != NULL && orr_node_is_forgotten(host->node);
+    case SIM_TARGET_DIVERGED:
+        return view != NULL && view->role == ORR_ROLE_REPLICA && is_refused(world, &view->id);
     case SIM_TARGET_VOTERS:
         return votes_now(world, host);
     case SIM_TARGET_WITNESSES:

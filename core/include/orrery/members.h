@@ -117,6 +117,9 @@ typedef struct OrrProbe {
     bool may_have_won;
     /* Its latest request for data showed that this primary may replace what it has. */
     bool takes_our_data;
+    /* That request showed data from before a loss, after which this primary has taken writes.
+     * Only an operator may choose between the two histories. */
+    bool has_diverged;
     bool keeps_data;        /* It has said that it is no cache. */
     bool has_other_voters;  /* Its setting `voters` differs from this node's, or may differ. */
     bool has_told_settings; /* The two fields above are from a message of this life. */

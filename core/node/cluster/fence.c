@@ -122,7 +122,7 @@ has_more_data(const OrrNode *node, const OrrMember *mate)
            (mate->shard_epoch == orr_node_self(node)->shard->epoch ||
             node->emptied.held != 0) &&
            orr_node_waits_for_copy(node, mate) && !mate->probe.takes_our_data &&
-           !is_left_behind(node, mate);
+           !mate->probe.has_diverged && !is_left_behind(node, mate);
 }
 
 /* A replica that has more of this history than its primary says that the primary lost data. */

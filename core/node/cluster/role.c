@@ -31,6 +31,7 @@ demote(OrrNode *node, OrrEffects *out)
     for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         mate->probe.takes_our_data = false;
+        mate->probe.has_diverged = false;
     }
     node->role.behind = false;
     node->role.paused_until = 0;

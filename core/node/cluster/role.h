@@ -120,6 +120,8 @@ void orr_node_update_fence(OrrNode *node, OrrEffects *out);
 const char *orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited);
 /* True if the node has heard that the cluster has forgotten it. */
 bool orr_node_is_forgotten(const OrrNode *node);
+/* True if this primary neither copies its data to that replica nor hands over to it. */
+bool orr_node_refuses_replica(const OrrNode *node, const OrrId *replica);
 /* True if other nodes know that the shard had more data than this node, and not only lately. */
 bool orr_node_lacks_old_data(const OrrNode *node);
 /* True while this primary must leave the shard to that replica, which has newer data. */

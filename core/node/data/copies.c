@@ -89,6 +89,46 @@ orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage
     }
 }
 
+/* True if an operator may have let this primary serve without the sender's data. */
+static bool
+has_served_without(const OrrNode *node, const OrrMessage *request)
+{
+    return request->incarnation >= ORR_ADMIT_STEP || orr_node_lost_data(node) > 0 ||
+           node->emptied.acknowledged > 0;
+}
+
+bool
+orr_copies_refuse_diverged(OrrNode *node, OrrMember *member, const OrrMessage *request,
+                           OrrEffects *out)
+{
+    bool has_warned = member->probe.has_diverged;
+
+    member->probe.has_diverged = member->shard == orr_node_self(node)->shard &&
+                                 has_served_without(node, request) &&
+                                 orr_replication_has_diverged(node->replication, request);
+    if (!member->probe.has_diverged) {
+        return false;
+    }
+    orr_node_trace(node, ORR_TRACE_SYNC_REFUSED, &member->id,
+                   "it has data that this primary lost before its last writes", out);
+    if (!has_warned) {
+        orr_node_warn(
+            node,
+            "a replica has the lost data: FAILOVER FORCE there drops the later writes, "
+            "and an empty directory there keeps them",
+            out);
+    }
+    return true;
+}
+
+bool
+orr_node_refuses_replica(const OrrNode *node, const OrrId *replica)
+{
+    const OrrMember *member = orr_members_find(node->context.members, replica);
+
+    return member != NULL && member->probe.has_diverged && orr_member_counts(member);
+}
+
 bool
 orr_copies_is_copy(const OrrNode *node, const OrrMember *mate)
 {

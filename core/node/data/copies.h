@@ -21,6 +21,10 @@ uint32_t orr_copies_acked(const OrrNode *node, uint64_t position);
 bool orr_copies_is_attached(const OrrNode *node, const OrrMember *member);
 /* Sets `takes_our_data` of the member, if the message is a request for data. */
 void orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage *message);
+/* Sets `has_diverged` of the member from its SYNC_REQUEST, and returns it. Such a request gets
+ * no answer. */
+bool orr_copies_refuse_diverged(OrrNode *node, OrrMember *member, const OrrMessage *request,
+                                OrrEffects *out);
 
 /* The offset up to which this primary knows all its replicas to have its stream. */
 uint64_t orr_copies_least_offset(const OrrNode *node);
