@@ -580,6 +580,8 @@ sim_model_look(ModelHost *host)
         host->term++;
     }
     sim_model_note_cache(host, &view);
+    host->model->has_passed_absent_max |=
+        host->model->world->now_ns >= host->host->config.settings.lww_absent_max_ns;
     if (!host->has_copy && view.merging && host->wiped_ns > 0 && !has_other_copy(host)) {
         sim_model_risk_shard(host, &view.shard); /* The shard may have run async before. */
     }

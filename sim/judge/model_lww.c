@@ -203,18 +203,6 @@ describe_writes(ModelWindow *window, const SimModel *model)
     }
 }
 
-/* Members may differ in `lww-absent-max`, and one that drops a delete suffices. */
-static bool
-is_before_first_absence(const SimWorld *world)
-{
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        if (world->now_ns >= world->hosts[i].config.settings.lww_absent_max_ns) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static void
 judge(const ModelSight *sight, uint64_t known, bool is_settled)
 {
@@ -236,7 +224,7 @@ judge(const ModelSight *sight, uint64_t known, bool is_settled)
         .trusts_clocks = spread_ms * ORR_NS_PER_MS < settings->lww_clock_ahead_ns &&
                          model->set_back_ns <= key->based_ns,
         .is_cache = is_cache,
-        .keeps_deletes = !is_cache && is_before_first_absence(model->world),
+        .keeps_deletes = !is_cache && !model->has_passed_absent_max,
         .may_hide = is_cache || key->has_expired,
         .is_settled = is_settled,
     };

@@ -318,6 +318,7 @@ struct SimModel {
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
     bool has_failed;
+    bool has_passed_absent_max; /* The run has outlasted an `lww-absent-max` that a node had. */
     bool was_abandoned[ORR_SLOT_COUNT]; /* An operator has given up its dead shard. */
     bool was_assigned[ORR_SLOT_COUNT];  /* An operator, not a tool, has sent SETSLOT NODE. */
     /* An operator has added the slot when it had no owner, at this version; or 0. */
