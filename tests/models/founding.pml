@@ -5,7 +5,7 @@
  * primary that FOUND names, and member 1 is its replica. Two attempts to found may overlap or
  * follow each other, by one founder or by two. These must hold:
  *
- * - The members enter at most one log.
+ * - The members store entries of at most one log.
  * - A log does not start from a map that an election of epoch-vote changes, before or later.
  * - The primary does not serve after the old voters or the log have replaced it.
  *
@@ -16,6 +16,10 @@
  * A member may give up the founder of attempt 0 at any time, as it does when that node is forgotten or
  * has lost its disk. That founder may still start its log. The model does not cover a founder that
  * lives and is the only voter of its log; only FORGET-LOST gives up such a node.
+ *
+ * A member may enter that log before its first entry arrives, and may give it up with the founder. The
+ * design also waits until all members say that they have no entry. That wait only keeps a log alive
+ * that could still elect a leader, so the model leaves it out.
  */
 #ifndef LEASE
 #define LEASE 1 /* ticks; `./dev sweep` takes 2, so that timers overlap in part */
@@ -42,6 +46,7 @@
 #define LOG_ENDS_RENEWAL 14 /* A voter in the log renews no lease of the founding. */
 #define ORPHAN_WAITS 15  /* A member that has given up the founder serves and stands only in a log. */
 #define ORPHAN_IGNORES 16 /* It takes no more messages of that founder. */
+#define ONLY_EMPTY 17     /* A member gives up a log only if it has no entry of it. */
 
 byte without;
 #define RULE(rule) (without != rule)
@@ -51,7 +56,8 @@ bool started[2]; /* the founder has told of this result */
 bool aborted[2];
 byte agreed[2]; /* a bit for each member whose agreement was sent */
 byte orphans;   /* This has a bit for each member that has given up the founder of attempt 0. */
-byte entered;   /* This has a bit for each attempt whose log a member has entered. */
+byte entered;   /* This has a bit for each attempt of whose log a member has stored an entry. */
+byte no_entry;  /* This has a bit for each member that is in the log of attempt 0 without an entry. */
 
 /* The phase of a member is FREE, IN_LOG, or WAITING + the attempt that it has agreed to. */
 #define FREE 0
@@ -89,8 +95,9 @@ byte m;
      (i != REPLICA || !elected || !RULE(SAME_MAP)))
 #define RELEASED(a) (aborted[a] || (aborted[1 - (a)] && !RULE(ABORT_NAMES)))
 #define HEARS_FOUNDER(i, a) (a == 1 || !(orphans & BIT(i)) || !RULE(ORPHAN_IGNORES))
-#define MAY_ENTER(i, a) \
-    (phase[i] != IN_LOG && ((entered & BIT(a)) || (started[a] && HEARS_FOUNDER(i, a))))
+#define HEARS_LOG(i, a) ((entered & BIT(a)) || (started[a] && HEARS_FOUNDER(i, a)))
+#define MAY_ENTER(i, a) (phase[i] != IN_LOG && HEARS_LOG(i, a))
+#define IS_EMPTY(i) (no_entry & BIT(i))
 
 inline agree(i, a) {
     phase[i] = WAITING + a;
@@ -101,6 +108,7 @@ inline agree(i, a) {
 inline give_up(i) {
     phase[i] = FREE;
     orphans = orphans | BIT(i);
+    no_entry = no_entry & ~BIT(i);
     for (m : 0 .. MEMBERS - 1) {
         grant_left[m] = (NEEDS_LOG(PRIMARY) -> 0 : grant_left[m]);
         old_grant_left[m] = (NEEDS_LOG(PRIMARY) -> 0 : old_grant_left[m])
@@ -108,9 +116,13 @@ inline give_up(i) {
     m = 0
 }
 
-inline enter(i, a) {
-    phase[i] = IN_LOG;
+inline store_entry(i, a) {
     entered = entered | BIT(a);
+    no_entry = no_entry & ~BIT(i)
+}
+
+inline enter(i) {
+    phase[i] = IN_LOG;
     orphans = orphans & ~BIT(i);
     granted_left[i] = (RULE(START_WAITS) -> LEASE : granted_left[i])
 }
@@ -132,8 +144,10 @@ proctype member(byte i) {
     :: d_step { phase[i] >= WAITING && (RELEASED(phase[i] - WAITING) || !RULE(NO_TIMER)) ->
             phase[i] = FREE }
     :: d_step { phase[i] == WAITING -> give_up(i) }
-    :: d_step { MAY_ENTER(i, 0) -> enter(i, 0) }
-    :: d_step { MAY_ENTER(i, 1) -> enter(i, 1) }
+    :: d_step { phase[i] == IN_LOG && (IS_EMPTY(i) || !RULE(ONLY_EMPTY)) -> give_up(i) }
+    :: d_step { MAY_ENTER(i, 0) -> enter(i); no_entry = no_entry | BIT(i) }
+    :: d_step { IS_EMPTY(i) && HEARS_LOG(i, 0) -> store_entry(i, 0) }
+    :: d_step { MAY_ENTER(i, 1) -> enter(i); store_entry(i, 1) }
     /* In the log only its voter grants, and its vote under epoch-vote binds it no longer. */
     :: d_step { !NEEDS_LOG(PRIMARY) && (phase[i] == IN_LOG -> i == LOG_VOTER && !replaced : !voted[i]) ->
             granted_left[i] = LEASE;
@@ -163,7 +177,7 @@ proctype others() {
                 ((phase[REPLICA] == FREE && !NEEDS_LOG(REPLICA)) ||
                  (phase[REPLICA] >= WAITING && !RULE(MAP_FROZEN))) ->
             elected = true }
-    :: d_step { phase[LOG_VOTER] == IN_LOG && granted_left[LOG_VOTER] == 0 -> replaced = true }
+    :: d_step { phase[LOG_VOTER] == IN_LOG && !IS_EMPTY(LOG_VOTER) && granted_left[LOG_VOTER] == 0 -> replaced = true }
     :: d_step { assert(entered != 3);
             assert(!(elected && (started[0] || started[1])));
             assert(!(PRIMARY_SERVES && (elected || replaced))) }

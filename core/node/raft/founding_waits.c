@@ -249,9 +249,9 @@ orr_founding_hear_pulse(OrrNode *node, const OrrMember *peer, const OrrMessage *
     }
 }
 
-/* Such a log can never elect a leader. A member that drops it is like one that has lost its
- * files, and the next log again needs the agreement of all. Every member must answer twice: one
- * may have got the entry after its first answer, and before the founder lost it. */
+/* Such a log can never elect a leader. A member that drops it (ONLY_EMPTY) is like one that has
+ * lost its files, and the next log again needs the agreement of all. Every member must answer
+ * twice: one may have got the entry after its first answer, and before the founder lost it. */
 bool
 orr_founding_is_first_entry_lost(OrrNode *node)
 {
