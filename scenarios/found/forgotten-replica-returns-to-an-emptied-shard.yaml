@@ -26,6 +26,7 @@ timeline:
   - 9s: meet n4 via n3
   - 12s: expect owner of slot 3300 answers GET {b}new -> 1
   - 12s: expect diverged replicas answers DBSIZE -> 3
+  - 12s: expect n3 answers INFO replication -> *diverged_replica0:00000004*
   - 12.5s: expect n3 answers MSET {b}1 1 {b}2 2 {b}3 3  # The new history is now the longer one.
   - 13s: admin n3 CLUSTER LEDGER ACKNOWLEDGE
   - 14s: restart n3

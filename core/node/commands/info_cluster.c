@@ -56,6 +56,21 @@ add_replicas(OrrInfo *info)
 }
 
 static void
+add_diverged_replicas(OrrInfo *info)
+{
+    unsigned count = 0;
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    for (const OrrMember *mate = orr_node_self(info->node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_node_refuses_replica(info->node, &mate->id)) {
+            orr_id_format(&mate->id, id);
+            g_string_append_printf(info->text, "diverged_replica%u:%s\r\n", count++, id);
+        }
+    }
+}
+
+static void
 add_wait(OrrInfo *info)
 {
     const OrrMember *awaited;
@@ -81,6 +96,7 @@ orr_info_replication(OrrInfo *info)
         add_primary(info);
     }
     add_replicas(info);
+    add_diverged_replicas(info);
     add_wait(info);
     orr_info_text(info, "master_failover_state",
                   info->node->role.fence == ORR_FENCE_PAUSED ? "failover-in-progress"
