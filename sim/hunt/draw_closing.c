@@ -5,26 +5,18 @@
 #define NEEDS_UPGRADE (HUNT_OLD_NODES | HUNT_REMOVED | HUNT_KEY_MOVES | BOTH_KINDS)
 #define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES)
 
-/* The operators finish their work after the faults. Some runs then restart every node, so that
- * the checks see the files and not only the memory. */
-void
-sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
+static bool
+has_few_voters(const SimDraw *draw)
 {
-    unsigned step_ms = 2 * draw->timeout_ms + 500;
-    unsigned begin_ms = draw->settle_ms + draw->alone_ms;
-    bool has_few_voters = (draw->traits & (HUNT_FEW_VOTERS | HUNT_ROUTINE)) == HUNT_FEW_VOTERS;
+    return (draw->traits & (HUNT_FEW_VOTERS | HUNT_ROUTINE)) == HUNT_FEW_VOTERS;
+}
 
-    draw->closed_ms = begin_ms + step_ms;
-    /* A former primary may have been stopped before it had passed its vote on. The cluster
-     * then refuses to forget it, so the operators start it before they try again. */
-    if (stops_leaver && has_few_voters) {
-        g_autofree char *leaver = sim_templates_expand(&draw->templates, "{leaver}");
-        g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
-
-        sim_draw_append(draw, "timeline", line);
-    }
+/* Adds the commands that only a combination of traits makes necessary. */
+static void
+add_repairs(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
+{
     /* TAKEOVER may have made a node the only voter, unknown to the node that forgot it. */
-    if (has_few_voters && (draw->traits & HUNT_TAKEOVER) != 0 &&
+    if (has_few_voters(draw) && (draw->traits & HUNT_TAKEOVER) != 0 &&
         (stops_leaver || (draw->traits & HUNT_REMOVED) != 0)) {
         g_ptr_array_add(closings, g_strdup("forget old ids on any accepting loss"));
         g_ptr_array_add(closings,
@@ -40,9 +32,11 @@ sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
     if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS &&
         ((draw->traits & HUNT_FEW_NODES) != 0 ||
          sim_draft_get(draw->draft, "cluster.seeds") != NULL)) {
-        g_ptr_array_add(closings,
-                        sim_templates_expand(&draw->templates,
-                                             "meet {spares} via {nodes} except {leaver}"));
+        const char *meet = (draw->traits & HUNT_REPLICAS) != 0
+                               ? "meet {spares} via {nodes} except {leaver}"
+                               : "meet {spares} via {nodes}";
+
+        g_ptr_array_add(closings, sim_templates_expand(&draw->templates, meet));
     }
     /* A forgotten replica may return with data that its shard has lost and replaced since. */
     if ((draw->traits & HUNT_REMOVED) != 0 &&
@@ -53,6 +47,26 @@ sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
     if ((draw->traits & (NEEDS_UPGRADE | HUNT_ENDS_LWW)) == NEEDS_UPGRADE) {
         g_ptr_array_add(closings, g_strdup("restart any with bus-extensions=yes"));
     }
+}
+
+/* The operators finish their work after the faults. Some runs then restart every node, so that
+ * the checks see the files and not only the memory. */
+void
+sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
+{
+    unsigned step_ms = 2 * draw->timeout_ms + 500;
+    unsigned begin_ms = draw->settle_ms + draw->alone_ms;
+
+    draw->closed_ms = begin_ms + step_ms;
+    /* A former primary may have been stopped before it had passed its vote on. The cluster
+     * then refuses to forget it, so the operators start it before they try again. */
+    if (stops_leaver && has_few_voters(draw)) {
+        g_autofree char *leaver = sim_templates_expand(&draw->templates, "{leaver}");
+        g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
+
+        sim_draw_append(draw, "timeline", line);
+    }
+    add_repairs(draw, closings, stops_leaver);
     for (guint i = 0; i < closings->len; i++) {
         const char *command = closings->pdata[i];
         bool is_last_resort = g_str_has_suffix(command, " takeover");
