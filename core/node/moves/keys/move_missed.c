@@ -418,6 +418,15 @@ update_guards(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* A replica that has caught up has the table of its primary. But a replica without data may
+ * follow another wiped node, which only its configuration has made the primary. */
+static bool
+has_table_of_primary(const OrrNode *node)
+{
+    return node->context.in_sync_ns >= node->role.search_known_at &&
+           (node->context.offset > 0 || node->role.unknown_moves != ORR_UNKNOWN_MOVES_BY_FAULT);
+}
+
 void
 orr_missed_settle(OrrNode *node, OrrEffects *out)
 {
@@ -428,8 +437,7 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
         begin(node);
     }
     update_guards(node, out);
-    /* A replica that has caught up has the table of its primary. */
-    if (node->moves->reign > 0 || node->context.in_sync_ns >= node->role.search_known_at) {
+    if (node->moves->reign > 0 || has_table_of_primary(node)) {
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
     }
     if (is_searching(node) &&
