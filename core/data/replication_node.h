@@ -14,6 +14,9 @@ bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *re
 /* True if the sender of that SYNC_REQUEST has data that this primary has lost, and a hand-over
  * would drop writes that the primary has taken since. */
 bool orr_replication_has_diverged(const OrrReplication *self, const OrrMessage *request);
+/* True if the shard has started again from no data, and a full copy would replace the data from
+ * before at the sender of that SYNC_REQUEST. */
+bool orr_replication_has_begun_anew(const OrrReplication *self, const OrrMessage *request);
 
 /* From now on only a full copy can bring these data and an earlier copy of them into step. The
  * mark is in the lineage, so it is stored, and passed on with the data. */

@@ -267,6 +267,22 @@ orr_replication_would_send(const OrrReplication *self, const OrrMessage *request
            judge(self, &asker) != VERDICT_BEHIND;
 }
 
+/* The lineage of this primary is complete, so no history has dropped out of it. An unrelated
+ * asker that is no newer than its first history has therefore missed a loss of all data. */
+bool
+orr_replication_has_begun_anew(const OrrReplication *self, const OrrMessage *request)
+{
+    const OrrHistory *first = &self->lineage.histories[0];
+    OrrLineage asker;
+
+    return self->role == ORR_REPLICATION_LEADING && !self->provisional &&
+           request->sync.epoch <= self->epoch && self->lineage.count > 0 &&
+           first->start_offset == 0 &&
+           orr_lineage_decode(request->sync.records, &asker) == ORR_OK &&
+           orr_lineage_compare(&asker, &self->lineage).kinship == ORR_KINSHIP_UNRELATED &&
+           epoch_of_last_write(&asker) <= first->epoch && judge(self, &asker) == VERDICT_COPY;
+}
+
 bool
 orr_replication_has_diverged(const OrrReplication *self, const OrrMessage *request)
 {

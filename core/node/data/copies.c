@@ -89,12 +89,19 @@ orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage
     }
 }
 
-/* True if an operator may have let this primary serve without the sender's data. */
+/* True if an operator may have let this primary serve without the sender's data, and either
+ * node would lose its own data to the other. */
 static bool
-has_served_without(const OrrNode *node, const OrrMessage *request)
+has_diverged(const OrrNode *node, const OrrMessage *request)
 {
-    return request->incarnation >= ORR_ADMIT_STEP || orr_node_lost_data(node) > 0 ||
-           node->emptied.acknowledged > 0;
+    bool is_readmitted = request->incarnation >= ORR_ADMIT_STEP;
+
+    if (is_readmitted && !orr_node_may_lose_data(node) &&
+        orr_replication_has_begun_anew(node->replication, request)) {
+        return true;
+    }
+    return (is_readmitted || orr_node_lost_data(node) > 0 || node->emptied.acknowledged > 0) &&
+           orr_replication_has_diverged(node->replication, request);
 }
 
 bool
@@ -103,9 +110,8 @@ orr_copies_refuse_diverged(OrrNode *node, OrrMember *member, const OrrMessage *r
 {
     bool has_warned = member->probe.has_diverged;
 
-    member->probe.has_diverged = member->shard == orr_node_self(node)->shard &&
-                                 has_served_without(node, request) &&
-                                 orr_replication_has_diverged(node->replication, request);
+    member->probe.has_diverged =
+        member->shard == orr_node_self(node)->shard && has_diverged(node, request);
     if (!member->probe.has_diverged) {
         return false;
     }

@@ -75,18 +75,28 @@ orr_node_note_missing_files(OrrNode *node)
 void
 orr_node_warn_of_old_successor(OrrNode *node, OrrEffects *out)
 {
-    uint64_t kept = orr_node_self(node)->shard->start_offset;
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrMember *successor = orr_members_find(node->context.members, &shard->primary);
+    g_autofree char *text = NULL;
 
-    if (node->era.kind->streams && node->context.offset == 0 &&
-        node->emptied.held > MAX(kept, HELD_UNKNOWN)) {
-        g_autofree char *text = g_strdup_printf(
+    if (!node->era.kind->streams || node->context.offset != 0 ||
+        node->emptied.held <= HELD_UNKNOWN) {
+        return;
+    }
+    /* The offset of a readmitted member may be of a history that the shard has lost since. */
+    if (successor != NULL && successor->incarnation >= ORR_ADMIT_STEP) {
+        text = g_strdup("has lost its data, and its successor may lack all writes since it was "
+                        "forgotten or reset");
+    } else if (node->emptied.held > shard->start_offset) {
+        text = g_strdup_printf(
             "has lost its data, and its successor may lack the last %" G_GUINT64_FORMAT
             " bytes of writes",
-            node->emptied.held - kept);
-
-        orr_node_warn(node, text, out);
-        orr_replication_lose_unknown(node->replication);
+            node->emptied.held - shard->start_offset);
+    } else {
+        return;
     }
+    orr_node_warn(node, text, out);
+    orr_replication_lose_unknown(node->replication);
 }
 
 uint64_t
