@@ -249,10 +249,20 @@ test_hunt_draws_unattended_runs(void)
     T_TRUE(judged > DRAWS / 6 * 3 / 4);
 }
 
+/* This seed removes a node from a cluster that has a spare, but no replicas. */
+static void
+test_hunt_draws_a_removal_without_replicas(void)
+{
+    SimScenario *scenario = scenario_of(2415, SIM_HUNT_FULL, NULL);
+
+    T_TRUE(scenario != NULL);
+    sim_scenario_free(scenario);
+}
+
 static const Test TESTS[] = {
     TEST(test_hunt_draws_the_whole_language), TEST(test_hunt_keeps_the_cluster_of_a_file),
     TEST(test_hunt_draws_small_runs),         TEST(test_hunt_draws_dense_runs),
-    TEST(test_hunt_draws_unattended_runs),
+    TEST(test_hunt_draws_unattended_runs),    TEST(test_hunt_draws_a_removal_without_replicas),
 };
 
 T_MAIN("hunt", TESTS)
