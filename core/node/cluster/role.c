@@ -123,6 +123,11 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     if (node->role.followed.was_primary && !orr_node_is_primary(node)) {
         demote(node, out);
     }
+    /* The node has won its epoch with an earlier disk. Its table is of a former primary. */
+    if (!node->role.followed.was_primary && orr_node_is_primary(node) && !node->role.promoted &&
+        !orr_id_is_none(&node->role.followed.primary)) {
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
+    }
     if (shard->epoch != node->role.followed.epoch ||
         !orr_id_equal(&shard->primary, &node->role.followed.primary)) {
         node->role.handover.waiting = false; /* whoever agreed to go has gone */

@@ -197,7 +197,12 @@ orr_move_next_number(OrrNode *node)
 {
     OrrMoves *moves = node->moves;
 
-    moves->last = MAX(moves->last, node->boot.count << 32) + 1;
+    /* A wiped node counts its boots from 1 again, and a peer may still answer its old numbers.
+     */
+    if (moves->last < node->boot.count << 32) {
+        moves->last = node->boot.count << 32 | (uint64_t)node->now.wall_ms % (1u << 30);
+    }
+    moves->last++;
     return moves->last;
 }
 

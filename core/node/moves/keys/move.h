@@ -121,6 +121,7 @@ typedef struct OrrOpenSlot {
     OrrTime taken_until;
     OrrTime closes_at; /* MIGRATING for a SETSLOT NODE alone: it is rolled back then; or 0 */
     bool is_abandoned;
+    bool is_resumed;     /* MIGRATING: the target had keys before the slot was opened. */
     bool has_warned;     /* TAKING: the log says that the slot is taken from a dead shard. */
     bool lacks_room;     /* This node has refused keys because of maxmemory. */
     size_t unfit_limit;  /* A returning key alone has exceeded this maxmemory; or 0. */
@@ -606,6 +607,8 @@ void orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove 
                             OrrEffects *out);
 void orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                           OrrEffects *out);
+/* The target has compared all its keys of this open slot. */
+void orr_missed_on_compared(OrrNode *node, uint16_t slot, OrrEffects *out);
 void orr_missed_end(OrrMoveSearch *search);
 /* The node takes over the guards of a table that it has just decoded. */
 void orr_missed_restore_guards(OrrNode *node);

@@ -600,7 +600,7 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
         return;
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
-        orr_slot_set_put(&node->moves->search.found, move->slot, false);
+        orr_missed_on_compared(node, move->slot, out);
         set_checked(node, open, out);
         return;
     }

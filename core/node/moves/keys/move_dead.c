@@ -120,12 +120,15 @@ orr_dead_lists_slot(const OrrNode *node, const OrrId *shard, uint16_t slot)
 bool
 orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bool missing)
 {
-    if (missing && orr_back_is_closing(orr_open_find(node->moves, slot))) {
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    /* A resumed move redirects only when the replicas know it, but the key may have left. */
+    if (missing && open != NULL &&
+        (orr_back_is_closing(open) || (open->is_resumed && !open->effective))) {
         return true;
     }
     for (guint i = 0; i < node->moves->dead->len && node->moves->reign > 0; i++) {
         const Dead *dead = g_ptr_array_index(node->moves->dead, i);
-        const OrrOpenSlot *open = orr_open_find(node->moves, slot);
         bool redirects = missing && open != NULL && orr_id_equal(&open->peer, &dead->shard);
 
         if ((redirects || (dead->table != 0 && !dead->cleared)) &&

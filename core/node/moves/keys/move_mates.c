@@ -95,20 +95,27 @@ orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessa
                             OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
-    uint64_t known;
+    OrrMate *mate;
+    bool waits;
 
     if (moves->reign == 0 || peer->shard != orr_node_self(node)->shard ||
         ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD) ||
         !orr_replication_would_send(node->replication, request)) {
         return false;
     }
-    known = find_mate(moves, peer)->known;
+    mate = find_mate(moves, peer);
+    waits = mate->known < table_of_data(node) && !orr_node_may_lose_data(node);
+    /* A replica that loses its disk in its first life returns with the same incarnation. */
+    if (!waits && request->sync.offset == 0 && moves->number > 0) {
+        mate->known = 0;
+        moves->tell_at = MIN(moves->tell_at, node->now.mono_ns + ORR_MOVE_AGAIN);
+    }
     /* The table goes before the data, even an empty one. The peer may have a slot open that is
      * long closed, and would open it again when it is elected. */
-    if (moves->number == 0 ? peer->shard->since > 1 : known < moves->number) {
+    if (moves->number == 0 ? peer->shard->since > 1 : mate->known < moves->number) {
         send_table(node, peer, out);
     }
-    return known < table_of_data(node) && !orr_node_may_lose_data(node);
+    return waits;
 }
 
 /* Sends the table to whoever does not know it; sets when to do so again. */

@@ -281,6 +281,16 @@ orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer
     }
 }
 
+/* A successor must not take the keys that move from now on for those of the missed move. */
+void
+orr_missed_on_compared(OrrNode *node, uint16_t slot, OrrEffects *out)
+{
+    if (orr_slot_set_has(&node->moves->search.found, slot)) {
+        orr_slot_set_put(&node->moves->search.found, slot, false);
+        orr_open_changed(node, out);
+    }
+}
+
 void
 orr_missed_end(OrrMoveSearch *search)
 {

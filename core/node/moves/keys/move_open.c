@@ -21,6 +21,7 @@
 #define DROPPED 15u
 #define EXPORTED 16u
 #define EXPORTED_UNTIL 17u
+#define FOUND 18u /* This state marks a slot of OrrMoveSearch.found. */
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -147,6 +148,11 @@ orr_open_encode(const OrrNode *node)
     if (moves->search.is_running) {
         orr_open_add_entry(bytes, 0, SEARCH, &ORR_ID_NONE, moves->search.groups);
     }
+    for (uint16_t slot = 0; moves->search.found.count > 0 && slot < ORR_SLOT_COUNT; slot++) {
+        if (orr_slot_set_has(&moves->search.found, slot)) {
+            orr_open_add_entry(bytes, slot, FOUND, &ORR_ID_NONE, 0);
+        }
+    }
     if (moves->guards.assigned_groups != 0) {
         orr_open_add_entry(bytes, 0, ASSIGNED, &ORR_ID_NONE, moves->guards.assigned_groups);
     }
@@ -235,6 +241,8 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
         } else if (state == SEARCH) {
             moves->search.is_running = true;
             moves->search.groups = moves->search.void_groups = version;
+        } else if (slot < ORR_SLOT_COUNT && state == FOUND) {
+            orr_slot_set_put(&moves->search.found, slot, true);
         } else if (state == ASSIGNED) {
             moves->guards.assigned_groups = version;
         } else if (state == DROPPED) {
@@ -361,6 +369,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     OrrOpenSlot *open = find_or_add(node, slot);
     bool same =
         open->state == state && orr_id_equal(&open->peer, peer) && open->version == version;
+    bool resumes;
 
     open->closes_at = 0;
     if (same) {
@@ -374,10 +383,11 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     if (orr_back_is_closing(open)) {
         orr_open_answer(node, slot, "ERR The slot was opened again before it had closed");
     }
+    resumes = state == ORR_OPEN_MIGRATING && orr_abandoned_resume(moves, slot, peer);
+    open->is_resumed |= resumes;
     /* A source that asks for a comparison also stops a target that returns keys. */
-    if (state == ORR_OPEN_MIGRATING
-            ? orr_abandoned_resume(moves, slot, peer) || open->rollback != 0
-            : !orr_id_equal(&open->peer, peer)) {
+    if (state == ORR_OPEN_MIGRATING ? resumes || open->rollback != 0
+                                    : !orr_id_equal(&open->peer, peer)) {
         open->checked = false;
         open->cursor = (OrrCheckCursor){0};
         open->wanted = 0;
