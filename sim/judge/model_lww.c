@@ -122,7 +122,8 @@ has_survivor(const SimModel *model, const ModelKey *key, OrrTime since_ns)
         const ModelHost *host = &model->hosts[i];
 
         if (is_member(host, key) && host->has_copy && host->joined_ns <= since_ns &&
-            host->died_ns < since_ns && host->restarted_ns <= key->based_ns) {
+            host->host->node != NULL && host->died_ns < since_ns &&
+            host->restarted_ns <= key->based_ns) {
             return true;
         }
     }
