@@ -385,6 +385,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     }
     resumes = state == ORR_OPEN_MIGRATING && orr_abandoned_resume(moves, slot, peer);
     open->is_resumed |= resumes;
+    open->has_redirected |= resumes; /* A client may hold an ASK from the earlier move. */
     /* A source that asks for a comparison also stops a target that returns keys. */
     if (state == ORR_OPEN_MIGRATING ? resumes || open->rollback != 0
                                     : !orr_id_equal(&open->peer, peer)) {
