@@ -18,6 +18,7 @@ sim_sources += files(
   'draw_succession.c',
   'draw_targets.c',
   'draw_timeline.c',
+  'draw_wipes.c',
   'hunt_files.c',
   'page_hunt.c',
   'part_runs.c',
