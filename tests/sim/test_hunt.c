@@ -206,26 +206,32 @@ test_hunt_draws_dense_runs(void)
     unsigned dense_steps = 0;
     unsigned small_steps = 0;
     unsigned successions = 0;
+    unsigned wipes = 0;
 
     for (uint64_t number = 1; number <= DRAWS / 6; number++) {
         SimDraft *draft = sim_hunt_draw(number, SIM_HUNT_DENSE, NULL, NULL);
         g_autofree char *text = sim_draft_write(draft, true);
         /* These runs aim a few steps at the successors of a primary. */
         bool is_succession = strstr(text, " traces promoted +") != NULL;
+        /* These runs stop a move first, and then take a few steps. */
+        bool is_wipe = g_regex_match_simple("timeline:\n +- 2000ms: +migrate .* for \\d\\d?ms",
+                                            text, 0, 0);
         SimScenario *dense = scenario_of(number, SIM_HUNT_DENSE, NULL);
         SimScenario *small = scenario_of(number, SIM_HUNT_SMALL, NULL);
 
         g_assert(dense != NULL && small != NULL);
         T_TRUE(dense->shard_count <= 4);
         successions += is_succession;
-        dense_steps += is_succession ? 0 : dense->action_count;
-        small_steps += is_succession ? 0 : small->action_count;
+        wipes += is_wipe && strstr(text, " losing disk") != NULL;
+        dense_steps += is_succession || is_wipe ? 0 : dense->action_count;
+        small_steps += is_succession || is_wipe ? 0 : small->action_count;
         sim_draft_free(draft);
         sim_scenario_free(dense);
         sim_scenario_free(small);
     }
     T_TRUE(dense_steps > 2 * small_steps);
     T_TRUE(successions > 0);
+    T_TRUE(wipes > 0);
 }
 
 /* An unattended run has a death without a restart, and judges the waits before it settles. */
