@@ -216,6 +216,9 @@ test_hunt_draws_dense_runs(void)
         /* These runs stop a move first, and then take a few steps. */
         bool is_wipe = g_regex_match_simple("timeline:\n +- 2000ms: +migrate .* for \\d\\d?ms",
                                             text, 0, 0);
+        /* These runs hold up the frames of a move that begins at once. */
+        bool is_failback = g_regex_match_simple("- 1001ms: +(migrate|rebalance) ", text, 0, 0);
+        bool is_aimed = is_succession || is_wipe || is_failback;
         SimScenario *dense = scenario_of(number, SIM_HUNT_DENSE, NULL);
         SimScenario *small = scenario_of(number, SIM_HUNT_SMALL, NULL);
 
@@ -223,8 +226,8 @@ test_hunt_draws_dense_runs(void)
         T_TRUE(dense->shard_count <= 4);
         successions += is_succession;
         wipes += is_wipe && strstr(text, " losing disk") != NULL;
-        dense_steps += is_succession || is_wipe ? 0 : dense->action_count;
-        small_steps += is_succession || is_wipe ? 0 : small->action_count;
+        dense_steps += is_aimed ? 0 : dense->action_count;
+        small_steps += is_aimed ? 0 : small->action_count;
         sim_draft_free(draft);
         sim_scenario_free(dense);
         sim_scenario_free(small);
