@@ -273,6 +273,11 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
     counts = (more || fewer) && voters > 0 && !has_yet_to_join(node) &&
              !(voters == 1 && orr_node_is_part_of_more(node)) &&
              !orr_node_knows_minority(node) && !node->context.is_recovering;
+    /* After a restart with half of its voters or fewer, the node admits only those that it
+     * misses. */
+    if (counts && node->saved.voters > 0 && 2 * node->saved.voters <= voters) {
+        orr_node_save_peers(node, out);
+    }
     if (counts || is_new != bonds_of(node)->new_voter_saved) {
         node->saved.voters = counts ? voters : node->saved.voters;
         bonds_of(node)->new_voter_saved = is_new;
