@@ -299,6 +299,16 @@ close_ledger(const Listing *listing, bool cut_short)
     }
 }
 
+void
+orr_replication_lose_dropped_deletes(OrrReplication *self, OrrEffects *out)
+{
+    orr_sync_trace(self, ORR_TRACE_NOTE, &ORR_ID_NONE, 0, 0,
+                   "cannot list deletes that its shard has missed: those keys may exist again",
+                   out);
+    close_ledger(&(Listing){.self = self, .out = out, .count = orr_ledger_count(self->ledger)},
+                 true);
+}
+
 /* The new primary may have missed writes under lww, which no backlog has. So this node compares
  * its keys with the full copy. Lost deletes are among the keys that the new primary had before
  * it took over. */

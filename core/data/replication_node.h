@@ -77,6 +77,8 @@ void orr_replication_lose_after(OrrReplication *self, uint64_t offset, bool scan
 void orr_replication_lose_write(OrrReplication *self, const OrrRecord *record, OrrEffects *out);
 /* Marks the ledger as incomplete, because writes are lost that this node cannot name. */
 void orr_replication_lose_unknown(OrrReplication *self);
+/* Does the same for deletes that an lww member no longer remembers, and says so in the log. */
+void orr_replication_lose_dropped_deletes(OrrReplication *self, OrrEffects *out);
 /* 0: the loss ledger lists every write that this node has dropped. Otherwise writes of this
  * version or a later one may be missing. */
 OrrVersion orr_replication_ledger_gap(const OrrReplication *self);

@@ -407,6 +407,22 @@ orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context)
     orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_unshared, &(Visitor){visit, context});
 }
 
+bool
+orr_lww_has_dropped_unshared(const OrrLww *lww)
+{
+    bool is_lacking = false;
+
+    for (guint i = 0; i < lww->peers->len; i++) {
+        const Peer *peer = lww_peer_at(lww, i);
+
+        if (!peer->is_leaving && orr_marks_cover(peer->seen, lww->floor)) {
+            return false;
+        }
+        is_lacking |= !peer->is_leaving;
+    }
+    return is_lacking;
+}
+
 typedef struct Comparison {
     Visitor visitor;
     const OrrId *member;

@@ -127,6 +127,8 @@ bool orr_lww_export_is_early(OrrLww *lww, OrrBytes items);
 void orr_lww_all_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 /* Visits the items with a write that some peer that stays may not have stored. */
 void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
+/* True if this member has dropped deletes that all peers that stay may lack. */
+bool orr_lww_has_dropped_unshared(const OrrLww *lww);
 /* Visits the items with a write that the member should have, and that its token lacks. */
 void orr_lww_items_lost_by(OrrLww *lww, const OrrId *member, OrrBytes token,
                            OrrLwwItemFunc visit, void *context);

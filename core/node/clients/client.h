@@ -123,7 +123,8 @@ typedef struct OrrClient {
     /* The subject of its FORGET has given this answer in the wait with this end. */
     OrrTime quiesced_in;
     OrrQuiescence quiescence;
-    bool wait_refused; /* CLIENT UNBLOCK ERROR */
+    OrrTime quiesce_asked_at; /* Its FORGET first asked the subject at this time. */
+    bool wait_refused;        /* CLIENT UNBLOCK ERROR */
     uint32_t wait_replicas;
     uint64_t wait_offset;
 } OrrClient;

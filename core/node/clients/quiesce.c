@@ -18,6 +18,11 @@
     "TRYAGAIN That would give up data that no remaining member of the shard has. Nothing "     \
     "has changed: try again later, or first forget the members that are gone for good"
 
+#define ERROR_UNANSWERED                                                                       \
+    "TRYAGAIN That node runs and may have writes that its shard lacks, but its connection "    \
+    "does "                                                                                    \
+    "not answer. Nothing has changed: try again later, or stop it first"
+
 static void
 send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move)
 {
@@ -150,6 +155,17 @@ waits_or_refuses(OrrCommandContext *context, OrrQuiescence quiescence)
     return quiescence == ORR_QUIESCE_LAST_COPY;
 }
 
+/* Probes travel as datagrams, and so may be answered while the connection still recovers from a
+ * cut. */
+static bool
+ignores_question(const OrrNode *node, const OrrClient *client, const OrrMember *member)
+{
+    return client->park_until != 0 && client->quiesced_in != client->park_until &&
+           client->quiesce_asked_at >= orr_client_parked_at(node, client) &&
+           member->probe.answered > client->quiesce_asked_at &&
+           !orr_member_is_overdue(node, member) && !orr_node_may_lose_data(node);
+}
+
 /* A new incarnation may not have announced its capabilities yet, so those of the last one
  * count. The last member of a shard may go, but it must know that it is the last: only then
  * does it list its keys. */
@@ -178,11 +194,18 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || may_be_needed) ||
         ((member->shard->slot_count == 0 || orr_node_may_lose_data(node)) &&
          orr_copies_is_last_member(member)) ||
-        !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
-        !waits_or_refuses(context, answer)) {
+        !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0) {
         return false;
     }
-    if (client->waiting == ORR_CLIENT_WAITS_FOR_KEY) {
+    if (!waits_or_refuses(context, answer)) {
+        if (!may_write || !ignores_question(node, client, member)) {
+            return false;
+        }
+        orr_reply_error(context->reply, ERROR_UNANSWERED);
+    } else if (client->waiting == ORR_CLIENT_WAITS_FOR_KEY) {
+        if (client->quiesce_asked_at < orr_client_parked_at(node, client)) {
+            client->quiesce_asked_at = node->now.mono_ns;
+        }
         send(node, member, ORR_MESSAGE_QUIESCE,
              (OrrMove){.number = client->id, .version = (uint64_t)client->park_until});
     }

@@ -399,6 +399,9 @@ list_unshared(OrrNode *node)
         orr_era_list_missing(node, NULL, NULL, node->out);
     } else {
         orr_lww_unshared_items(node->lww.machine, list_item, node);
+        if (orr_lww_has_dropped_unshared(node->lww.machine)) {
+            orr_replication_lose_dropped_deletes(node->replication, node->out);
+        }
     }
 }
 
