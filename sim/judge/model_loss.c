@@ -195,6 +195,23 @@ is_moving_to(const SimWorld *world, uint16_t slot, const OrrId *shard)
     return false;
 }
 
+/* A node that has lost its disk may serve before it has heard of the slots that its shard got.
+ */
+static bool
+is_owned_by(const SimWorld *world, uint16_t slot, const OrrId *shard)
+{
+    OrrSlotView latest = {0};
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (world->hosts[i].node != NULL) {
+            OrrSlotView view = orr_slotmap_get(sim_host_slotmap(&world->hosts[i]), slot);
+
+            latest = view.version > latest.version ? view : latest;
+        }
+    }
+    return orr_id_equal(&latest.shard, shard);
+}
+
 void
 sim_model_risk_shard(const ModelHost *host, const OrrId *shard)
 {
@@ -207,7 +224,8 @@ sim_model_risk_shard(const ModelHost *host, const OrrId *shard)
         if (write->shard == host->shard || orr_slotmap_owns(map, write->key->slot, shard) ||
             orr_slotmap_get(map, write->key->slot).state == ORR_SLOT_IMPORTING ||
             (host->was_importing[write->key->slot] && write->at_ns < host->wiped_ns) ||
-            is_moving_to(host->model->world, write->key->slot, shard)) {
+            is_moving_to(host->model->world, write->key->slot, shard) ||
+            is_owned_by(host->model->world, write->key->slot, shard)) {
             write->risk = MODEL_AT_RISK;
             write->key->is_marked = true;
         }
@@ -297,7 +315,8 @@ risk_moved_writes(const ModelHost *host, const OrrId *shard, bool was_replaced)
         if ((write->shard != host->shard || host->lacks_slot[write->key->slot] ||
              has_sent_away(host, write->key)) &&
             write->at_ns < missed_until_ns &&
-            orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot, shard)) {
+            (orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot, shard) ||
+             is_moving_to(model->world, write->key->slot, shard))) {
             write->risk = MODEL_AT_RISK;
             write->key->is_marked = true;
         }
