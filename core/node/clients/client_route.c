@@ -108,7 +108,9 @@ count_key(OrrNode *node, const OrrCommand *command, size_t index, uint16_t slot,
         !orr_node_is_frozen(node, slot, key)) {
         orr_node_expire_key(node, slot, key);
     }
-    if (missing && writes && deletes(command)) {
+    if (missing && G_UNLIKELY(orr_missed_delays_misses(node)) && orr_node_owns(node, slot)) {
+        result->under_way++;
+    } else if (missing && writes && deletes(command)) {
         orr_node_note_deletion(node, slot, key);
     }
     result->keys++;
@@ -165,7 +167,8 @@ count_keys(OrrNode *node, const OrrCommandContext *context, uint16_t slot)
 static bool
 watches_keys(const OrrNode *node)
 {
-    return orr_node_moves_keys(node) || node->moves->search.is_running;
+    return orr_node_moves_keys(node) || node->moves->search.is_running ||
+           node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_FAULT;
 }
 
 /* A key of the command is under way, or may be: it waits, or the client is told. */
@@ -209,6 +212,10 @@ may_run_migrating(OrrNode *node, const OrrCommandContext *context, uint16_t numb
     }
     if (keys.missing > 0 && orr_open_find(node->moves, number) != NULL) {
         orr_open_find(node->moves, number)->has_redirected = true;
+        if ((orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) !=
+            0) {
+            orr_missed_note_redirect(node, number);
+        }
     }
     return keys.missing == 0 || redirect_to_shard(node, context->client, "ASK", number, peer);
 }

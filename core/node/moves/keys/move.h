@@ -156,6 +156,8 @@ typedef struct OrrMoveSearch {
     bool is_in_table;
     uint64_t number; /* of the question; 0: nobody has been asked */
     OrrTime ask_at;
+    /* Commands for missing keys wait until then. 0: nobody has been asked. -1: none waits. */
+    OrrTime waits_until;
     GArray *answered;   /* of OrrId: the shards that have no keys left to compare */
     OrrSlotSet found;   /* The keys of these slots are still to be compared. */
     OrrSlotSet deleted; /* the bits of the Bloom filter */
@@ -598,8 +600,12 @@ bool orr_missed_has_exported_copy(const OrrNode *node, uint16_t slot);
 bool orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot);
 /* True if neither the slot nor its keys may go to `target` yet. */
 bool orr_missed_holds_up(const OrrNode *node, const OrrId *target, uint16_t slot);
+/* True if commands for keys that this node lacks wait for an answer that is about to come. */
+bool orr_missed_delays_misses(const OrrNode *node);
 /* True if a key that this node lacks may have been deleted during the search. */
 bool orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell);
+/* A client is about to write a key of this open slot at the target. */
+void orr_missed_note_redirect(OrrNode *node, uint16_t slot);
 void orr_missed_note_flush(OrrNode *node, OrrSlotRange range);
 /* The search must not disturb `redis-cli --cluster fix`, which brings the same keys. */
 void orr_missed_postpone(OrrNode *node);

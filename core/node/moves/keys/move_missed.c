@@ -11,6 +11,10 @@
  * leaves before the shards have answered and have compared their keys: the next owner would not
  * know which keys were deleted.
  *
+ * After a fault, commands for keys that the owner lacks wait for the shards that are alive, for
+ * half as long as a command may wait. Later the owner answers without the keys of a silent
+ * shard.
+ *
  * A key that a client deletes during the search must not come back. So the owner notes its
  * deletions in a Bloom filter, and the other shard drops and lists the keys that match. A false
  * positive drops and lists one more key. The table has only the groups of slots that had a
@@ -23,6 +27,7 @@
 #include "wire/bytes.h"
 
 #define GROUP_SLOTS (ORR_SLOT_COUNT / 64u)
+#define WAIT_MAX ORR_NS_PER_S
 
 static uint32_t
 bit_of(OrrBytes key)
@@ -70,6 +75,22 @@ orr_missed_note_flush(OrrNode *node, OrrSlotRange range)
     for (uint32_t slot = range.first; slot <= range.last && is_searching(node); slot++) {
         node->moves->search.groups |= group_of(slot);
         node->moves->search.void_groups |= group_of(slot);
+    }
+}
+
+/* A wiped node searches only if its shard is known to have had data. So a shard that has never
+ * written anything writes a record without effect. */
+void
+orr_missed_note_redirect(OrrNode *node, uint16_t slot)
+{
+    uint8_t range[4];
+
+    if (node->context.offset == 0 && orr_node_leads(node)) {
+        orr_store_u16(range, slot);
+        orr_store_u16(range + 2, slot);
+        orr_node_write(node,
+                       &(OrrRecord){.kind = ORR_RECORD_FLUSH, .value = {range, sizeof range}},
+                       node->out);
     }
 }
 
@@ -162,6 +183,28 @@ orr_missed_holds_up(const OrrNode *node, const OrrId *target, uint16_t slot)
     return orr_missed_has(node, target, slot) ||
            (orr_node_owns(node, slot) && orr_open_find(node->moves, slot) == NULL &&
             orr_missed_find_silent(node, silent));
+}
+
+bool
+orr_missed_delays_misses(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    const OrrMoveSearch *search = &node->moves->search;
+    bool is_due = node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_FAULT;
+
+    if (!node->era.kind->streams || orr_node_may_lose_data(node) ||
+        !(is_due || (is_searching(node) && search->waits_until >= 0))) {
+        return false;
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+
+        if (shard != orr_node_self(node)->shard && (is_due || is_silent(node, shard)) &&
+            orr_move_primary(node, &shard->id) != NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool
@@ -316,6 +359,13 @@ ask_shards(OrrNode *node, OrrEffects *out)
     search->number = search->number != 0 ? search->number : orr_move_next_number(node);
     search->ask_at = node->now.mono_ns + ORR_MOVE_AGAIN;
     question.number = search->number;
+    if (search->waits_until == 0 && orr_node_leads(node)) {
+        search->waits_until =
+            node->now.mono_ns + MIN(node->config.settings.node_timeout_ns / 2, WAIT_MAX);
+    } else if (search->waits_until > 0 && node->now.mono_ns >= search->waits_until) {
+        search->waits_until = -1;
+        node->moves->stir = true;
+    }
     for (size_t i = 0; i < members->shard_count; i++) {
         const OrrShard *shard = members->shards[i];
 
@@ -336,6 +386,11 @@ begin(OrrNode *node)
 {
     OrrMoveSearch *search = &node->moves->search;
 
+    if (node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_FAULT) {
+        search->waits_until = 0;
+    } else if (!search->is_running) {
+        search->waits_until = -1;
+    }
     search->is_running = true;
     search->number = 0;
     g_array_set_size(search->answered, 0);
