@@ -61,11 +61,10 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     node->sender.self = id;
     node->sender.cluster = cluster;
     node->boot.count = saved->boots + 1;
-    node->sender.incarnation = saved->incarnation + 1;
-    /* Two starts from one backup must differ, or the peers take them for one process. */
-    if (saved->found) {
-        node->sender.incarnation += (uint64_t)node->now.wall_ms % ORR_INCARNATION_BLOCK;
-    }
+    /* Two starts from one backup, or from an empty directory, must differ, or the peers take
+     * them for one process. */
+    node->sender.incarnation =
+        saved->incarnation + 1 + (uint64_t)node->now.wall_ms % ORR_INCARNATION_BLOCK;
     orr_members_renew_self(context->members, node->sender.incarnation, &address);
     orr_node_set_face(node);
     orr_lease_length_begin(context, node->now.mono_ns, saved->lease_length);

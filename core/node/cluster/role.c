@@ -123,7 +123,8 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     if (node->role.followed.was_primary && !orr_node_is_primary(node)) {
         demote(node, out);
     }
-    /* The node has won its epoch with an earlier disk. Its table is of a former primary. */
+    /* This node was elected before it lost its disk, and has since copied the table of open
+     * slots from an earlier primary. That table may lack moves. */
     if (!node->role.followed.was_primary && orr_node_is_primary(node) && !node->role.promoted &&
         !orr_id_is_none(&node->role.followed.primary)) {
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;

@@ -273,8 +273,8 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
     counts = (more || fewer) && voters > 0 && !has_yet_to_join(node) &&
              !(voters == 1 && orr_node_is_part_of_more(node)) &&
              !orr_node_knows_minority(node) && !node->context.is_recovering;
-    /* After a restart with half of its voters or fewer, the node admits only those that it
-     * misses. */
+    /* The node stores the ids of the voters before their number. After a crash between the two
+     * it would otherwise know no majority of them, and refuse the others. */
     if (counts && node->saved.voters > 0 && 2 * node->saved.voters <= voters) {
         orr_node_save_peers(node, out);
     }

@@ -105,7 +105,7 @@ orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessa
     }
     mate = find_mate(moves, peer);
     waits = mate->known < table_of_data(node) && !orr_node_may_lose_data(node);
-    /* A replica that loses its disk in its first life returns with the same incarnation. */
+    /* A wiped replica of an earlier release may return with the same incarnation. */
     if (!waits && request->sync.offset == 0 && moves->number > 0) {
         mate->known = 0;
         moves->tell_at = MIN(moves->tell_at, node->now.mono_ns + ORR_MOVE_AGAIN);
