@@ -141,7 +141,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     if (pulse->log.id != 0 && node->consensus != NULL) {
         node->coordinator->receive(node, peer, message, out);
     }
-    orr_node_hear_of_data(node, pulse, out);
+    orr_node_hear_of_data(node, peer, pulse, out);
     orr_node_save_for_peer(node, peer, pulse);
     orr_stale_replica_on_pulse(node, peer, message);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message,

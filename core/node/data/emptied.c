@@ -27,12 +27,31 @@ set_held(OrrNode *node, uint64_t held, OrrEffects *out)
     }
 }
 
+/* The members may not know that this shard had data: they may have restarted, or its first
+ * write may be recent. So an owner that starts without files suspects every shard that has
+ * data. */
+static void
+suspect_moves(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    OrrEmptied *emptied = &node->emptied;
+
+    emptied->has_met_data |= peer->shard != shard && pulse->offset > 0;
+    if (emptied->held != 0 && emptied->has_met_data && !emptied->has_searched &&
+        shard->slot_count > 0 && node->context.offset == 0) {
+        emptied->has_searched = true;
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
+    }
+}
+
 void
-orr_node_hear_of_data(OrrNode *node, const OrrPulse *pulse, OrrEffects *out)
+orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse,
+                      OrrEffects *out)
 {
     const OrrSettings *settings = &node->config.settings;
     uint64_t held = pulse->held;
 
+    suspect_moves(node, peer, pulse);
     /* A sender with another list of members may speak of this node's former shard. */
     if (node->emptied.has_left_shard && held > HELD_UNKNOWN &&
         pulse->members_digest != orr_members_digest(node->context.members)) {

@@ -10,6 +10,8 @@ typedef struct OrrEmptied {
     bool told;
     bool has_left_shard; /* This process has been in another shard. */
     bool has_heard;      /* This process was empty when it heard that its shard had data. */
+    bool has_searched;   /* This process has begun a search because other shards have data. */
+    bool has_met_data;   /* A member of another shard has reported data to this process. */
     bool has_short_log;  /* This process has found less of its log than the last one had synced.
                           */
     bool is_catching_up; /* This process began without data, and has not been up to date since.
@@ -18,7 +20,8 @@ typedef struct OrrEmptied {
 } OrrEmptied;
 
 /* A member says how far the data of this node's shard went. */
-void orr_node_hear_of_data(OrrNode *node, const OrrPulse *pulse, OrrEffects *out);
+void orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse,
+                           OrrEffects *out);
 /* The node leaves its shard, and must not report that shard's loss for the next one. */
 void orr_node_leave_loss_behind(OrrNode *node);
 /* The node has booted without a log. The boot's write stores that. */
