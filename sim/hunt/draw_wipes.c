@@ -1,7 +1,8 @@
 /* The hunt draws runs here in which a slot stays open while members of its two shards lose
  * their disks. They return at once, so that the others may not notice the restart:
  *
- *     ^ a tool stops half-way   ^ wipes, cuts and failovers ...   ^ the tool runs again
+ *     ^ a tool stops half-way   ^ wipes, cuts and failovers ...   ^ a pause   ^ the tool runs
+ * again
  */
 #include "timeline.h"
 
@@ -20,6 +21,9 @@ static const SimHuntRow steps[] = {
     {3, "kill shard {shard} losing disk" SOON, 0, 0, LOST_DISK | HUNT_LOST_SHARD, NULL},
     {3, "isolate {{node}|shard {shard}}  for {lasts}; kill shard {shard} losing disk" SOON, 0,
      0, LOST_DISK | HUNT_LOST_SHARD, NULL},
+    {2, "kill shard {shard} losing disk" SOON "; power off all  restart after {100ms|{lasts}}",
+     0, 0, LOST_DISK | HUNT_LOST_SHARD | HUNT_POWER, NULL},
+    {2, "kill {{node}|shard {shard}}" SOON, 0, 0, 0, NULL},
     {4, "kill primary of shard {shard}  restart after {lasts}", 0, 0, 0, NULL},
     {2, "failover {node}", 0, 0, 0, NULL},
     {1, "isolate {node}  for {lasts}", 0, 0, 0, NULL},
@@ -47,5 +51,13 @@ sim_draw_wipes(Timeline *self)
         sim_draw_from(self, steps, "{member}", at_ms, sim_draw_between_ms(draw, 50, 400));
     }
     draw->settle_ms = self->last_ms + sim_draw_between_ms(draw, 200, 400);
+    if ((draw->traits & HUNT_OLD_NODES) == 0) {
+        g_autofree char *check = NULL;
+
+        draw->alone_ms = 1000 + 4 * draw->timeout_ms;
+        check = g_strdup_printf("within 100ms of %ums: no moved key is hidden",
+                                draw->settle_ms + draw->alone_ms);
+        sim_draw_append(draw, "eventually", check);
+    }
     return true;
 }

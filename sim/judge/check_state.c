@@ -443,6 +443,8 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return slots_not_served(world, check, &why);
     case SIM_CHECK_WAITS_HAVE_CAUSE:
         return sim_check_waits(world, text, size);
+    case SIM_CHECK_NO_HIDDEN_KEY:
+        return sim_check_no_hidden_key(world, text, size);
     case SIM_CHECK_EPOCHS_DISTINCT:
         return epochs_distinct(world, &why);
     case SIM_CHECK_IS_FAILED:

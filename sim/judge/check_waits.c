@@ -7,6 +7,7 @@
 #include "node/cluster/role.h"
 #include "node/moves/keys/move.h"
 
+#include <orrery/keyspace.h>
 #include <orrery/rebalance.h>
 
 #include <string.h>
@@ -221,4 +222,53 @@ sim_check_waits(SimWorld *world, char *text, size_t size)
         return !has_majority(world) || shards_wait_with_cause(world, &why);
     }
     return shards_wait_with_cause(world, &why) && moves_go_on(world, &why);
+}
+
+/* Returns the node that serves the slot without a move, a rollback or a search; or NULL. */
+static const SimHost *
+find_unaware_owner(SimWorld *world, uint16_t slot)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+
+        if (sim_host_runs(host) && fresh_view(host)->serving &&
+            orr_slotmap_owns(sim_host_slotmap(host), slot, &host->view.shard)) {
+            g_autofree char *wait = orr_moves_describe_wait(host->node);
+
+            return strcmp(wait, "no") == 0 ? host : NULL;
+        }
+    }
+    return NULL;
+}
+
+bool
+sim_check_no_hidden_key(SimWorld *world, char *text, size_t size)
+{
+    Why why = {text, size};
+
+    if (world->live != NULL || world->app != NULL) {
+        return no(&why, "only simulated nodes of orreryd show their keys");
+    }
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+        const OrrKeyspace *keys;
+
+        if (!sim_host_runs(host) || !fresh_view(host)->serving) {
+            continue;
+        }
+        keys = orr_node_keyspace(host->node);
+        for (uint32_t slot = orr_keyspace_next_slot(keys, 0); slot < ORR_SLOT_COUNT;
+             slot = orr_keyspace_next_slot(keys, slot + 1)) {
+            OrrSlotView view = orr_slotmap_get(sim_host_slotmap(host), (uint16_t)slot);
+            const SimHost *owner = view.state == ORR_SLOT_IMPORTING
+                                       ? find_unaware_owner(world, (uint16_t)slot)
+                                       : NULL;
+
+            if (owner != NULL && owner != host) {
+                return no(&why, "%s has keys of slot %u, and its owner %s knows of no move",
+                          name_of(world, i), slot, name_of(world, owner->index));
+            }
+        }
+    }
+    return true;
 }

@@ -109,6 +109,10 @@ const SimRow sim_grammar_checks[] = {
      "for the other shard. "
      "Check it some time after the last fault",
      "every wait has a cause", STATE, NULL},
+    {SIM_CHECK_NO_HIDDEN_KEY, C, "no moved key is hidden",
+     "If a primary has keys of a slot that it imports, the owner sends clients there, or says "
+     "what it waits for. Check it some time after the last fault",
+     "no moved key is hidden", STATE, NULL},
     {SIM_CHECK_EPOCHS_DISTINCT, C, "epochs [of primaries] are distinct",
      "No two primaries of a cluster have the same epoch", "epochs of primaries are distinct",
      STATE, NULL},

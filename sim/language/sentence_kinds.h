@@ -143,6 +143,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_SLOTS_SERVED,      /* [OF shard; else all] */
     SIM_CHECK_SLOTS_NOT_SERVED,  /* OF shard */
     SIM_CHECK_WAITS_HAVE_CAUSE,
+    SIM_CHECK_NO_HIDDEN_KEY,
     SIM_CHECK_EPOCHS_DISTINCT,   /* of all primaries */
     SIM_CHECK_IS_PRIMARY,        /* WHO [OF shard] */
     SIM_CHECK_IS_REPLICA,        /* WHO [WHOM] */
