@@ -55,9 +55,9 @@ sim_draw_wipes(Timeline *self)
         g_autofree char *check = NULL;
 
         draw->alone_ms = 1000 + 4 * draw->timeout_ms;
-        check = g_strdup_printf("within 100ms of %ums: no moved key is hidden",
-                                draw->settle_ms + draw->alone_ms);
-        sim_draw_append(draw, "eventually", check);
+        check = g_strdup_printf("%ums: expect no moved key is hidden",
+                                draw->settle_ms + draw->alone_ms - 1);
+        sim_draw_append(draw, "timeline", check);
     }
     return true;
 }

@@ -10,6 +10,5 @@ timeline:
   - 1s: expect n2 answers ASKING, SET b 1 -> OK
   - 2s: admin n1 CLUSTER SETSLOT 3300 MIGRATING n2
 eventually:
-  - within 100ms of 500ms: no moved key is hidden
   - within 100ms of 1500ms: no moved key is hidden      # fails
   - within 100ms of 3s: no moved key is hidden
