@@ -57,6 +57,13 @@ sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
     unsigned step_ms = 2 * draw->timeout_ms + 500;
     unsigned begin_ms = draw->settle_ms + draw->alone_ms;
 
+    if (draw->alone_ms > 0 &&
+        (draw->traits & (HUNT_KEY_MOVES | HUNT_OLD_NODES)) == HUNT_KEY_MOVES) {
+        g_autofree char *check =
+            g_strdup_printf("%ums: expect no moved key is hidden", begin_ms - 1);
+
+        sim_draw_append(draw, "timeline", check);
+    }
     draw->closed_ms = begin_ms + step_ms;
     /* A former primary may have been stopped before it had passed its vote on. The cluster
      * then refuses to forget it, so the operators start it before they try again. */

@@ -51,13 +51,6 @@ sim_draw_wipes(Timeline *self)
         sim_draw_from(self, steps, "{member}", at_ms, sim_draw_between_ms(draw, 50, 400));
     }
     draw->settle_ms = self->last_ms + sim_draw_between_ms(draw, 200, 400);
-    if ((draw->traits & HUNT_OLD_NODES) == 0) {
-        g_autofree char *check = NULL;
-
-        draw->alone_ms = 1000 + 4 * draw->timeout_ms;
-        check = g_strdup_printf("%ums: expect no moved key is hidden",
-                                draw->settle_ms + draw->alone_ms - 1);
-        sim_draw_append(draw, "timeline", check);
-    }
+    draw->alone_ms = 1000 + 4 * draw->timeout_ms;
     return true;
 }
