@@ -242,7 +242,7 @@ finish(SimDraw *self)
     sim_templates_add(&self->templates, "before-start", "%ums",
                       self->settle_ms - MIN(self->settle_ms, 2000));
     sim_templates_add(&self->templates, "before-operators", "%ums",
-                      self->settle_ms + self->alone_ms);
+                      self->settle_ms + self->alone_ms - MIN(self->alone_ms, 1400));
     sim_templates_add(&self->templates, "calm", "%ums", calm_ms);
     sim_templates_add(&self->templates, "moved", "%ums", moved_ms);
     if ((self->traits & HUNT_BULK) != 0 && self->timeout_ms > BULK_TIMEOUT_MAX_MS) {
