@@ -11,6 +11,11 @@
  * Raft log, such a member may not know that itself. Each mask has the bits of orr_ban_bit().
  *
  *     for each such shard: id | expired bans u64 | members that are back and behind u64
+ *
+ * It also tells which shards have had data, so that their loss is reported after a restart of
+ * all nodes. The amount is rounded down to a power of two, and so rarely changes.
+ *
+ *     for each such shard: id | OrrShard.filled u64
  */
 #include "membership/staleness.h"
 #include "node/base/persist_private.h"
@@ -69,6 +74,9 @@ encode(uint8_t tag, const OrrMembers *members, const OrrShard *shard, uint8_t te
         orr_put_id(&writer, &shard->id);
         orr_put_u64(&writer, shard->required_since);
         orr_put_u64(&writer, shard->required_offset);
+    } else if (tag == TAG_FILLED && shard->filled > 0 && shard->mates != NULL) {
+        orr_put_id(&writer, &shard->id);
+        orr_put_u64(&writer, UINT64_C(1) << (g_bit_storage(shard->filled) - 1));
     }
     return orr_bytes(text, writer.used);
 }
@@ -112,7 +120,8 @@ set_list(uint8_t tag, OrrPersist *persist, const OrrMembers *members)
 bool
 orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members)
 {
-    return is_old(TAG_OFFSETS, persist, members) || is_old(TAG_BANS, persist, members);
+    return is_old(TAG_OFFSETS, persist, members) || is_old(TAG_BANS, persist, members) ||
+           is_old(TAG_FILLED, persist, members);
 }
 
 void
@@ -120,6 +129,7 @@ orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members)
 {
     set_list(TAG_OFFSETS, persist, members);
     set_list(TAG_BANS, persist, members);
+    set_list(TAG_FILLED, persist, members);
 }
 
 void
@@ -172,12 +182,29 @@ orr_persist_lacks_offset(const OrrPersist *persist, const OrrMembers *members,
     return false;
 }
 
+static void
+restore_filled(const OrrPersist *persist, OrrMembers *members)
+{
+    OrrReader list = value_of(persist->config, TAG_FILLED);
+
+    while (!list.failed && list.rest.size > 0) {
+        OrrId id = orr_take_id(&list);
+        uint64_t filled = orr_take_u64(&list);
+        OrrShard *shard = orr_members_shard(members, &id);
+
+        if (shard != NULL && !list.failed) {
+            shard->filled = filled;
+        }
+    }
+}
+
 void
 orr_persist_restore_offsets(OrrPersist *persist, OrrMembers *members)
 {
     OrrReader list = value_of(persist->config, TAG_OFFSETS);
 
     orr_persist_note_stored_offsets(persist);
+    restore_filled(persist, members);
     while (!list.failed && list.rest.size > 0) {
         OrrId id = orr_take_id(&list);
         uint64_t since = orr_take_u64(&list);

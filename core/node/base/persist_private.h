@@ -47,6 +47,7 @@ enum {
     TAG_OF = 2,                            /* the cluster that they belong to */
     TAG_OFFSETS = 3,                       /* See persist_offsets.c. */
     TAG_BANS = 4,                          /* See persist_offsets.c. */
+    TAG_FILLED = 5,                        /* See persist_offsets.c. */
 };
 
 struct OrrPersist {

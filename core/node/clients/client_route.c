@@ -212,10 +212,6 @@ may_run_migrating(OrrNode *node, const OrrCommandContext *context, uint16_t numb
     }
     if (keys.missing > 0 && orr_open_find(node->moves, number) != NULL) {
         orr_open_find(node->moves, number)->has_redirected = true;
-        if ((orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) !=
-            0) {
-            orr_missed_note_redirect(node, number);
-        }
     }
     return keys.missing == 0 || redirect_to_shard(node, context->client, "ASK", number, peer);
 }

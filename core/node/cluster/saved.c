@@ -227,6 +227,30 @@ hurry_voters(OrrNode *node)
     }
 }
 
+static bool
+is_searching(const OrrNode *node)
+{
+    return (orr_node_is_alone(node) && orr_node_has_lost_peers(node)) ||
+           (node->meets.lacks_config && node->context.is_recovering &&
+            node->context.restore_stage == 0 && !node->context.may_be_wiped);
+}
+
+/* Without a Raft log, only the two shards of a move have stored its result. If the source loses
+ * its disk while the target is down, it learns the map from the other voters. */
+static void
+hurry_slots(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    if (node->saved.slots_digest != orr_slotmap_digest(node->context.slotmap) &&
+        !members->voters_named && members->count <= CONFIG_FEW &&
+        node->saved.members_count != 0 && orr_members_is_voter(members, members->self) &&
+        orr_persist_config_op(node->persist) == 0 && !is_searching(node)) {
+        node->saved.members_at =
+            MIN(node->saved.members_at, MAX(node->now.mono_ns, node->saved.slots_again_at));
+    }
+}
+
 static void
 await_voters(OrrNode *node, OrrEffects *out)
 {
@@ -238,14 +262,6 @@ await_voters(OrrNode *node, OrrEffects *out)
     } else {
         (void)orr_gate_hold(node->gate, op, on_voters_stored, node, hashes);
     }
-}
-
-static bool
-is_searching(const OrrNode *node)
-{
-    return (orr_node_is_alone(node) && orr_node_has_lost_peers(node)) ||
-           (node->meets.lacks_config && node->context.is_recovering &&
-            node->context.restore_stage == 0 && !node->context.may_be_wiped);
 }
 
 bool
@@ -275,6 +291,9 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
         node->saved.members_change = change;
         node->saved.members_count = node->context.members->count;
         node->saved.mates = sum_of_mates(node);
+        node->saved.slots_digest = orr_slotmap_digest(node->context.slotmap);
+        node->saved.slots_again_at =
+            node->now.mono_ns + (OrrTime)node->context.members->count * CONFIG_SOON;
         assignments = node->saved.assignments;
         await_voters(node, out);
     }
@@ -321,6 +340,7 @@ orr_node_hurry_members(OrrNode *node)
         return;
     }
     hurry_voters(node);
+    hurry_slots(node);
     /* After a restart behind a cut, the node waits only for the mates that its disk names. */
     if (node->saved.members_change != node->context.members->change &&
         node->saved.members_count != 0 && node->saved.mates != sum_of_mates(node)) {

@@ -36,6 +36,8 @@ typedef struct OrrSaved {
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
     uint64_t mates;          /* This is the sum of the stored members of its own shard. */
+    uint64_t slots_digest;   /* The last write of CONFIG had this slot map. */
+    OrrTime slots_again_at;  /* A new slot map alone causes no write before this time. */
     uint64_t assignments;    /* calls of orr_node_save_assignment() */
     OrrId assigned_to;       /* the shard of the last one */
     uint32_t voters;         /* how many voters the disk says there are; 0: nothing yet */

@@ -14,6 +14,7 @@
 /* The node may have lost its data files, and no member has said how much they held. No record
  * is so short. The primary then waits for its replicas, but has no loss to report. */
 #define HELD_UNKNOWN 1u
+#define MEMBERS_FEW 64u
 
 static void
 set_held(OrrNode *node, uint64_t held, OrrEffects *out)
@@ -28,20 +29,34 @@ set_held(OrrNode *node, uint64_t held, OrrEffects *out)
 }
 
 /* The members may not know that this shard had data: they may have restarted, or its first
- * write may be recent. So an owner that starts without files suspects every shard that has
- * data. */
+ * write may be recent. So an owner that starts without files searches for moved keys, unless
+ * all other shards are known to be empty. */
 static void
-suspect_moves(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse)
+suspect_moves(OrrNode *node)
 {
-    const OrrShard *shard = orr_node_self(node)->shard;
-    OrrEmptied *emptied = &node->emptied;
-
-    emptied->has_met_data |= peer->shard != shard && pulse->offset > 0;
-    if (emptied->held != 0 && emptied->has_met_data && !emptied->has_searched &&
-        shard->slot_count > 0 && node->context.offset == 0) {
-        emptied->has_searched = true;
+    if (node->emptied.held != 0 && !node->emptied.has_searched &&
+        orr_node_self(node)->shard->slot_count > 0 && node->context.offset == 0) {
+        node->emptied.has_searched = true;
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
     }
+}
+
+/* A node of a large cluster hears only some members before it serves, and trusts that sample.
+ */
+static bool
+has_unheard_member(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count && members->count <= MEMBERS_FEW; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->shard != members->self->shard && orr_member_counts(member) &&
+            member->role != ORR_ROLE_WITNESS && member->pulse_at == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void
@@ -51,7 +66,11 @@ orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *puls
     const OrrSettings *settings = &node->config.settings;
     uint64_t held = pulse->held;
 
-    suspect_moves(node, peer, pulse);
+    node->emptied.has_met_data |=
+        peer->shard != orr_node_self(node)->shard && pulse->offset > 0;
+    if (node->emptied.has_met_data) {
+        suspect_moves(node);
+    }
     /* A sender with another list of members may speak of this node's former shard. */
     if (node->emptied.has_left_shard && held > HELD_UNKNOWN &&
         pulse->members_digest != orr_members_digest(node->context.members)) {
@@ -216,6 +235,9 @@ orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
                                 : node->context.offset > 0)) {
         set_held(node, 0, out); /* its primary has data, and this node has copied them */
     } else if (node->emptied.held == HELD_UNKNOWN && serves) {
+        if (has_unheard_member(node)) {
+            suspect_moves(node);
+        }
         set_provisional(node,
                         node->now.mono_ns + orr_replica_validity_ns(&node->config.settings));
         set_held(node, 0, out);

@@ -604,8 +604,6 @@ bool orr_missed_holds_up(const OrrNode *node, const OrrId *target, uint16_t slot
 bool orr_missed_delays_misses(const OrrNode *node);
 /* True if a key that this node lacks may have been deleted during the search. */
 bool orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell);
-/* A client is about to write a key of this open slot at the target. */
-void orr_missed_note_redirect(OrrNode *node, uint16_t slot);
 void orr_missed_note_flush(OrrNode *node, OrrSlotRange range);
 /* The search must not disturb `redis-cli --cluster fix`, which brings the same keys. */
 void orr_missed_postpone(OrrNode *node);

@@ -78,22 +78,6 @@ orr_missed_note_flush(OrrNode *node, OrrSlotRange range)
     }
 }
 
-/* A wiped node searches only if its shard is known to have had data. So a shard that has never
- * written anything writes a record without effect. */
-void
-orr_missed_note_redirect(OrrNode *node, uint16_t slot)
-{
-    uint8_t range[4];
-
-    if (node->context.offset == 0 && orr_node_leads(node)) {
-        orr_store_u16(range, slot);
-        orr_store_u16(range + 2, slot);
-        orr_node_write(node,
-                       &(OrrRecord){.kind = ORR_RECORD_FLUSH, .value = {range, sizeof range}},
-                       node->out);
-    }
-}
-
 static bool
 awaits(const OrrNode *node, const OrrId *shard)
 {
