@@ -74,7 +74,7 @@ encode(uint8_t tag, const OrrMembers *members, const OrrShard *shard, uint8_t te
         orr_put_id(&writer, &shard->id);
         orr_put_u64(&writer, shard->required_since);
         orr_put_u64(&writer, shard->required_offset);
-    } else if (tag == TAG_FILLED && shard->filled > 0 && shard->mates != NULL) {
+    } else if (tag == TAG_FILLED && shard->filled > 1 && shard->mates != NULL) {
         orr_put_id(&writer, &shard->id);
         orr_put_u64(&writer, UINT64_C(1) << (g_bit_storage(shard->filled) - 1));
     }
@@ -117,11 +117,25 @@ set_list(uint8_t tag, OrrPersist *persist, const OrrMembers *members)
     }
 }
 
+/* A larger amount alone is no reason for a write. */
+static bool
+lacks_filled_shard(const OrrPersist *persist, const OrrMembers *members)
+{
+    size_t size = 0;
+
+    for (size_t i = 0; i < members->shard_count; i++) {
+        uint8_t text[ENTRY_SIZE];
+
+        size += encode(TAG_FILLED, members, members->shards[i], text).size;
+    }
+    return size != value_of(persist->config, TAG_FILLED).rest.size;
+}
+
 bool
 orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members)
 {
     return is_old(TAG_OFFSETS, persist, members) || is_old(TAG_BANS, persist, members) ||
-           is_old(TAG_FILLED, persist, members);
+           lacks_filled_shard(persist, members);
 }
 
 void

@@ -1,6 +1,9 @@
 /* A primary returns without its data while its shard runs lww, or changes to it. */
 #include "lww_change_rig.h"
 
+/* The voters have not stored yet that the shard has data. If they have, its primary waits. */
+#define BEFORE_STORED (100 * MS)
+
 /* The cluster restarts, and only a member that stays off has the data of the first shard. The
  * empty primary takes writes meanwhile. They merge with that data when the member returns. */
 static void
@@ -9,7 +12,7 @@ check_empty_primary(bool saves)
     Box *box = boot(3, lww_settings());
 
     T_STR_EQ(say(box, 0, "MSET {b}old 1 {b}both 1 {b}gone 1;INCRBY {b}n 5"), "OK 5");
-    box_run(box, 2 * SECOND);
+    box_run(box, BEFORE_STORED);
     for (size_t i = 0; i < box->count; i++) {
         box_kill(box, i);
     }
@@ -58,7 +61,7 @@ test_an_empty_primary_takes_no_async_writes(void)
         bool has_written;
 
         T_STR_EQ(say(box, 0, "MSET {b}old 1 {b}both 1"), "OK");
-        box_run(box, 2 * SECOND);
+        box_run(box, BEFORE_STORED);
         for (size_t i = 0; i < box->count; i++) {
             box_kill(box, i);
         }
