@@ -437,6 +437,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
     if (fence == ORR_FENCE_NONE) {
         orr_node_set_clock(node, out); /* before the first key expires by it */
         orr_node_drop_strays(node, out);
+        orr_node_suspect_unheard(node);
     }
     if (orr_fence_is_short(node->role.fence)) {
         orr_node_unpark(node);

@@ -60,6 +60,14 @@ has_unheard_member(const OrrNode *node)
 }
 
 void
+orr_node_suspect_unheard(OrrNode *node)
+{
+    if (node->emptied.held != 0 && has_unheard_member(node)) {
+        suspect_moves(node);
+    }
+}
+
+void
 orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse,
                       OrrEffects *out)
 {
@@ -235,9 +243,6 @@ orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
                                 : node->context.offset > 0)) {
         set_held(node, 0, out); /* its primary has data, and this node has copied them */
     } else if (node->emptied.held == HELD_UNKNOWN && serves) {
-        if (has_unheard_member(node)) {
-            suspect_moves(node);
-        }
         set_provisional(node,
                         node->now.mono_ns + orr_replica_validity_ns(&node->config.settings));
         set_held(node, 0, out);
