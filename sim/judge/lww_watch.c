@@ -133,6 +133,10 @@ check_return(LwwMember *member, const LwwWrite *latest, const LwwWrite *got)
 static bool
 may_know(const LwwWrite *later, const LwwWrite *earlier)
 {
+    /* The judge may find an unseen write only after the one that has replaced it. */
+    if (earlier->unseen && orr_id_equal(&later->stamp.node, &earlier->stamp.node)) {
+        return true;
+    }
     for (; later != NULL && later->index >= earlier->index; later = later->parent) {
         if (later->unseen || orr_id_equal(&later->stamp.node, &earlier->stamp.node)) {
             return true;
