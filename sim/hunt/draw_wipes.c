@@ -1,8 +1,7 @@
 /* The hunt draws runs here in which a slot stays open while members of its two shards lose
  * their disks. They return at once, so that the others may not notice the restart:
  *
- *     ^ a tool stops half-way   ^ wipes, cuts and failovers ...   ^ a pause   ^ the tool runs
- * again
+ *     ^ a tool stops half-way   ^ wipes, cuts, failovers ...   ^ a pause   ^ the tool again
  */
 #include "timeline.h"
 

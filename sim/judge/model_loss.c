@@ -195,8 +195,7 @@ is_moving_to(const SimWorld *world, uint16_t slot, const OrrId *shard)
     return false;
 }
 
-/* A node that has lost its disk may serve before it has heard of the slots that its shard got.
- */
+/* A wiped node may serve before it has heard of the slots that its shard got. */
 static bool
 is_owned_by(const SimWorld *world, uint16_t slot, const OrrId *shard)
 {

@@ -41,8 +41,7 @@ suspect_moves(OrrNode *node)
     }
 }
 
-/* A node of a large cluster hears only some members before it serves, and trusts that sample.
- */
+/* A node of a large cluster trusts the few members that it hears before it serves. */
 static bool
 has_unheard_member(const OrrNode *node)
 {

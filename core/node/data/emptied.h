@@ -22,8 +22,7 @@ typedef struct OrrEmptied {
 /* A member says how far the data of this node's shard went. */
 void orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse,
                            OrrEffects *out);
-/* Call it before the first command runs. A member that has not been heard may have moved keys.
- */
+/* Call it before the first command runs. An unheard member may hold moved keys. */
 void orr_node_suspect_unheard(OrrNode *node);
 /* The node leaves its shard, and must not report that shard's loss for the next one. */
 void orr_node_leave_loss_behind(OrrNode *node);
