@@ -277,6 +277,11 @@ class Session:
             return self.broken()
         name = self.last if self.next else self.rng.choice(CONNECTIONS)
         calls = self.next.pop(0) if self.next else self.calls()
+        for at, call in enumerate(calls[:-1], 1):
+            if call[0].lower() == b"exec":  # The comparison expects the answer of EXEC at the end of a step.
+                self.next.insert(0, calls[at:])
+                calls = calls[:at]
+                break
         calls = [self.unnested(name, call) for call in calls]
         self.last = name
         data = b"".join(encode(self.rng, call) for call in calls)

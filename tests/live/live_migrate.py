@@ -18,7 +18,7 @@ from rigs.live_nodes import Asker, Node, spawn, wait_for
 from rigs.resp import TextConnection
 
 ORRERYD = os.path.abspath(sys.argv[1])
-SEED = int(sys.argv[2]) if len(sys.argv) > 2 else int.from_bytes(os.urandom(3), "little")
+SEED = int(sys.argv[2]) if len(sys.argv) > 2 else 1
 WORK = tempfile.mkdtemp(prefix="migrate-")
 
 

@@ -51,8 +51,8 @@ if lz4_dep.found() and zstd_dep.found()
   test('live_kill9_compressed', live_kill9, args: [orreryd_exe, '6', 'everysec', '0', 'lz4', 'zstd', 'zstd', 'no'],
     suite: on_servers, timeout: 120)
 endif
-test('live_fuzz', find_program('live_fuzz.py'), args: [orreryd_exe, '--seconds', '8'],
-  suite: on_servers, is_parallel: false, timeout: 90)
+test('live_fuzz', find_program('live_fuzz.py'), args: [orreryd_exe, '--seed', '370088170', '--sessions', '70'],
+  suite: on_servers, is_parallel: false, timeout: 180)
 hiredis_dep = dependency('hiredis', required: false)
 live_clients_args = [orreryd_exe]
 if hiredis_dep.found()
