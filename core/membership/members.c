@@ -305,6 +305,7 @@ take_record(OrrMembers *members, OrrTime now_ns, OrrMember *member,
     /* a tombstone is of the life it was made for, not of the later one that it beats: else
      * whether an admitted node is let in would depend on the order in which the two were heard
      */
+    member->shard->has_restarted |= member->incarnation != record->incarnation;
     member->incarnation = record->incarnation;
     count_in(members, member);
 }

@@ -13,6 +13,9 @@
 #include <orrery/members.h>
 #include <orrery/slotmap.h>
 
+/* In a larger cluster a node stores its members later, and serves before it has heard all. */
+#define ORR_MEMBERS_FEW 64u
+
 /* members_index.c */
 uint64_t orr_hash_of_id(const OrrId *id);
 OrrKey orr_key_of(const OrrId *id);

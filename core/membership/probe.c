@@ -10,9 +10,6 @@
 
 #include <glib.h>
 
-/* Under lww the offset does not grow, and is 1 also for a shard without data. */
-#define FILLED_BY_LWW 2u
-
 /* A node that has joined during a change does not know it, and must not call it settled. */
 static bool
 has_settled_voters(const OrrDetector *detector)
@@ -170,6 +167,9 @@ tell_of_missing_data(const OrrMember *peer, OrrPulse *pulse)
 {
     if (peer->pulse_at != 0 && peer->offset == 0) {
         pulse->held = peer->shard->filled;
+        if (pulse->held == 0 && (peer->shard->has_restarted || peer->shard->since > 1)) {
+            pulse->more_flags |= ORR_PULSE_STALE;
+        }
     } else if (peer->pulse_at != 0 && orr_member_is_stale(peer) &&
                (orr_member_is_primary(peer) || !peer->shard->primary_lacks_required)) {
         pulse->held = orr_required_offset(peer->shard);
@@ -353,7 +353,7 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
         leads && pulse->offset < orr_required_offset(peer->shard);
     peer->shard->filled = MAX(peer->shard->filled, pulse->offset);
     if ((pulse->more_flags & ORR_PULSE_HAS_KEYS) != 0) {
-        peer->shard->filled = MAX(peer->shard->filled, FILLED_BY_LWW);
+        peer->shard->filled = MAX(peer->shard->filled, ORR_FILLED_MIN);
     }
 }
 

@@ -9,6 +9,10 @@
 
 #include <orrery/context.h>
 
+/* A shard has had data if OrrShard.filled is at least this. Under lww the offset does not grow,
+ * and is 1 also for a shard without data. */
+#define ORR_FILLED_MIN 2u
+
 /* A successor may have begun with less data, and so may its replicas. */
 static inline uint64_t
 orr_required_offset(const OrrShard *shard)

@@ -76,6 +76,7 @@ typedef struct OrrShard {
     uint64_t required_offset;
     uint64_t required_since;     /* `since` had this value when that offset was set. */
     bool primary_lacks_required; /* The primary has reported less since then. */
+    bool has_restarted;          /* This process has seen a member change its incarnation. */
 } OrrShard;
 
 /* The detector's data about a member: see detector.h. Times are monotonic. */

@@ -74,7 +74,7 @@ encode(uint8_t tag, const OrrMembers *members, const OrrShard *shard, uint8_t te
         orr_put_id(&writer, &shard->id);
         orr_put_u64(&writer, shard->required_since);
         orr_put_u64(&writer, shard->required_offset);
-    } else if (tag == TAG_FILLED && shard->filled > 1 && shard->mates != NULL) {
+    } else if (tag == TAG_FILLED && shard->filled >= ORR_FILLED_MIN && shard->mates != NULL) {
         orr_put_id(&writer, &shard->id);
         orr_put_u64(&writer, UINT64_C(1) << (g_bit_storage(shard->filled) - 1));
     }

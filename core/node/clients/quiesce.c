@@ -20,8 +20,7 @@
 
 #define ERROR_UNANSWERED                                                                       \
     "TRYAGAIN That node runs and may have writes that its shard lacks, but its connection "    \
-    "does "                                                                                    \
-    "not answer. Nothing has changed: try again later, or stop it first"
+    "does not answer. Nothing has changed: try again later, or stop it first"
 
 static void
 send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move)

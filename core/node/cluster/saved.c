@@ -1,12 +1,12 @@
 /* saved.c - what is heard of the cluster goes to disk when there is time. */
 #include "membership/lease_length.h"
+#include "membership/members.h"
 #include "node/internal.h"
 #include "wire/bytes.h"
 
 /* The larger the cluster, the less often a node stores its list of members. */
 #define CONFIG_PAUSE (100 * ORR_NS_PER_MS) /* for each member, between two writes of CONFIG */
 #define CONFIG_SOON (10 * ORR_NS_PER_MS)   /* for each member, once there is another */
-#define CONFIG_FEW 64u                     /* but not of more than these: they have seeds */
 #define EPOCH_PAUSE (100 * ORR_NS_PER_MS)  /* between writes of epochs that were heard */
 
 void
@@ -243,7 +243,7 @@ hurry_slots(OrrNode *node)
     const OrrMembers *members = node->context.members;
 
     if (node->saved.slots_digest != orr_slotmap_digest(node->context.slotmap) &&
-        !members->voters_named && members->count <= CONFIG_FEW &&
+        !members->voters_named && members->count <= ORR_MEMBERS_FEW &&
         node->saved.members_count != 0 && orr_members_is_voter(members, members->self) &&
         orr_persist_config_op(node->persist) == 0 && !is_searching(node)) {
         node->saved.members_at =
@@ -334,7 +334,7 @@ void
 orr_node_hurry_members(OrrNode *node)
 {
     size_t count = node->context.members->count;
-    OrrTime pause = (OrrTime)count * (count <= CONFIG_FEW ? CONFIG_SOON : CONFIG_PAUSE);
+    OrrTime pause = (OrrTime)count * (count <= ORR_MEMBERS_FEW ? CONFIG_SOON : CONFIG_PAUSE);
 
     if (node->life != ORR_LIFE_UP) {
         return;

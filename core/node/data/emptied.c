@@ -9,12 +9,12 @@
 
 #include "base/like.h"
 #include "data/replication_node.h"
+#include "membership/members.h"
 #include "node/data/copies.h"
 
 /* The node may have lost its data files, and no member has said how much they held. No record
  * is so short. The primary then waits for its replicas, but has no loss to report. */
 #define HELD_UNKNOWN 1u
-#define MEMBERS_FEW 64u
 
 static void
 set_held(OrrNode *node, uint64_t held, OrrEffects *out)
@@ -28,26 +28,13 @@ set_held(OrrNode *node, uint64_t held, OrrEffects *out)
     }
 }
 
-/* The members may not know that this shard had data: they may have restarted, or its first
- * write may be recent. So an owner that starts without files searches for moved keys, unless
- * all other shards are known to be empty. */
-static void
-suspect_moves(OrrNode *node)
-{
-    if (node->emptied.held != 0 && !node->emptied.has_searched &&
-        orr_node_self(node)->shard->slot_count > 0 && node->context.offset == 0) {
-        node->emptied.has_searched = true;
-        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
-    }
-}
-
-/* A node of a large cluster trusts the few members that it hears before it serves. */
+/* A search by each new primary would connect all shards of a large cluster to each other. */
 static bool
 has_unheard_member(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    for (size_t i = 0; i < members->count && members->count <= MEMBERS_FEW; i++) {
+    for (size_t i = 0; i < members->count && members->count <= ORR_MEMBERS_FEW; i++) {
         const OrrMember *member = members->list[i];
 
         if (member->shard != members->self->shard && orr_member_counts(member) &&
@@ -58,12 +45,24 @@ has_unheard_member(const OrrNode *node)
     return false;
 }
 
+/* The members may not know that this shard had data: they may have restarted, or its first
+ * write may be recent. So an owner that starts without files searches for moved keys, unless
+ * the cluster seems new. */
+static void
+decide_on_search(OrrNode *node, bool is_about_to_serve)
+{
+    if (node->emptied.held != 0 && !node->emptied.has_searched &&
+        orr_node_self(node)->shard->slot_count > 0 && node->context.offset == 0 &&
+        (node->emptied.has_met_past || (is_about_to_serve && has_unheard_member(node)))) {
+        node->emptied.has_searched = true;
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
+    }
+}
+
 void
 orr_node_suspect_unheard(OrrNode *node)
 {
-    if (node->emptied.held != 0 && has_unheard_member(node)) {
-        suspect_moves(node);
-    }
+    decide_on_search(node, true);
 }
 
 void
@@ -73,11 +72,10 @@ orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *puls
     const OrrSettings *settings = &node->config.settings;
     uint64_t held = pulse->held;
 
-    node->emptied.has_met_data |=
-        peer->shard != orr_node_self(node)->shard && pulse->offset > 0;
-    if (node->emptied.has_met_data) {
-        suspect_moves(node);
-    }
+    node->emptied.has_met_past |=
+        (peer->shard != orr_node_self(node)->shard && pulse->offset > 0) ||
+        (pulse->more_flags & ORR_PULSE_STALE) != 0;
+    decide_on_search(node, false);
     /* A sender with another list of members may speak of this node's former shard. */
     if (node->emptied.has_left_shard && held > HELD_UNKNOWN &&
         pulse->members_digest != orr_members_digest(node->context.members)) {

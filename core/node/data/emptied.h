@@ -11,7 +11,7 @@ typedef struct OrrEmptied {
     bool has_left_shard; /* This process has been in another shard. */
     bool has_heard;      /* This process was empty when it heard that its shard had data. */
     bool has_searched; /* This process has begun a search because other shards may have data. */
-    bool has_met_data; /* A member of another shard has reported data to this process. */
+    bool has_met_past; /* It has heard of other shards' data, or of its own shard's past. */
     bool has_short_log;  /* This process has found less of its log than the last one had synced.
                           */
     bool is_catching_up; /* This process began without data, and has not been up to date since.
