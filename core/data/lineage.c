@@ -49,6 +49,12 @@ orr_lineage_begin(OrrLineage *lineage, uint64_t id, uint64_t epoch, OrrVersion v
     orr_lineage_clip(lineage);
     while (lineage->count > 0 &&
            lineage->histories[lineage->count - 1].start_offset == lineage->offset) {
+        /* An empty first history stands for the data from lww, and proves that two copies of
+         * them are related. The offset does not prove that they are equal. */
+        if (lineage->count == 1 && lineage->offset > 0) {
+            orr_lineage_vary(lineage, id);
+            break;
+        }
         lineage->count--;
     }
     if (lineage->count == ORR_LINEAGE_MAX) {

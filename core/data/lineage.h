@@ -33,7 +33,8 @@ const OrrHistory *orr_lineage_newest(const OrrLineage *lineage);
 const OrrHistory *orr_lineage_last_written(const OrrLineage *lineage);
 /* Forgets histories that were not reached. */
 void orr_lineage_clip(OrrLineage *lineage);
-/* Begins one at the present offset; an empty last one is replaced, the oldest forgotten. */
+/* Begins a history at the present offset. It replaces an empty last one, unless that is the
+ * only one of existing data. A full lineage forgets its oldest history. */
 void orr_lineage_begin(OrrLineage *lineage, uint64_t id, uint64_t epoch, OrrVersion version);
 /* Makes the lineage another variant of itself: the data have the same writes, but other
  * versions, so no stream can continue from one to the other. The variant is the top 16 bits of
