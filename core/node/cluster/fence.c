@@ -72,19 +72,26 @@ orr_node_lacks_old_data(const OrrNode *node)
            node->context.offset < MAX(orr_required_offset(shard), elected_with);
 }
 
-/* This node or the other members know that its shard had more data, and this mate may have
- * them. */
+/* True if this primary may have less data than it had in its epoch. */
 static bool
-may_have_lost_data(const OrrNode *node, const OrrMember *mate)
+may_lack_own_data(const OrrNode *node)
 {
     /* It has won its epoch with an earlier disk, and has since copied from a former primary. */
     bool has_older_copy = !node->context.rebooted && !node->role.promoted &&
                           node->context.offset > 0 && orr_node_self(node)->shard->since > 1;
 
-    return ((node->emptied.held != 0 && node->context.offset == 0) ||
-            orr_node_lacks_old_data(node) || node->era.is_outdated ||
-            ((node->emptied.has_short_log || has_older_copy) && node->era.kind->streams &&
-             !orr_node_may_lose_data(node))) &&
+    return orr_node_lacks_old_data(node) ||
+           ((orr_node_may_have_old_files(node) || has_older_copy) && node->era.kind->streams &&
+            !orr_node_may_lose_data(node));
+}
+
+/* This node or the other members know that its shard had more data, and this mate may have
+ * them. */
+static bool
+may_have_lost_data(const OrrNode *node, const OrrMember *mate)
+{
+    return ((node->emptied.held != 0 && node->context.offset == 0) || node->era.is_outdated ||
+            may_lack_own_data(node)) &&
            mate->pulse_at == 0 && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
 }
 
@@ -113,14 +120,14 @@ offset_in_own_epoch(const OrrNode *node)
 
 /* A greater offset may also be of a history that a failover has ended. The primary finds that
  * out when the replica asks for data, and must not wait for the full copy, which may need its
- * writes. A primary that has lost all its data also waits for a replica that missed an epoch.
+ * writes. A primary that has lost data also waits for a replica that missed an epoch.
  */
 static bool
 has_more_data(const OrrNode *node, const OrrMember *mate)
 {
     return mate->pulse_at != 0 && mate->offset > offset_in_own_epoch(node) &&
-           (mate->shard_epoch == orr_node_self(node)->shard->epoch ||
-            node->emptied.held != 0) &&
+           (mate->shard_epoch == orr_node_self(node)->shard->epoch || node->emptied.held != 0 ||
+            may_lack_own_data(node)) &&
            orr_node_waits_for_copy(node, mate) && !mate->probe.takes_our_data &&
            !mate->probe.has_diverged && !is_left_behind(node, mate);
 }

@@ -25,7 +25,7 @@ offered_offset(const OrrNode *node)
     if (node->role.behind_offset < node->context.offset) { /* The histories differ. */
         return node->role.behind_offset;
     }
-    return node->emptied.has_short_log || node->role.behind_offset < required
+    return orr_node_may_have_old_files(node) || node->role.behind_offset < required
                ? 0
                : node->context.offset;
 }

@@ -94,6 +94,12 @@ orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *puls
     }
 }
 
+bool
+orr_node_may_have_old_files(const OrrNode *node)
+{
+    return node->emptied.has_short_log || orr_node_is_restored(node);
+}
+
 void
 orr_node_leave_loss_behind(OrrNode *node)
 {

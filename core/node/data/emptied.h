@@ -24,6 +24,8 @@ void orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse 
                            OrrEffects *out);
 /* Call it before the first command runs. An unheard member may hold moved keys. */
 void orr_node_suspect_unheard(OrrNode *node);
+/* True if the node is restored, or has found less of its log than it had synced. */
+bool orr_node_may_have_old_files(const OrrNode *node);
 /* The node leaves its shard, and must not report that shard's loss for the next one. */
 void orr_node_leave_loss_behind(OrrNode *node);
 /* The node has booted without a log. The boot's write stores that. */
