@@ -81,7 +81,9 @@ peer_has(const OrrLww *self, const Peer *peer, const OrrStamp *stamp)
     if (orr_lww_is_set(stamp) && peer->disk_failed && orr_lww_is_backed_by(self, peer)) {
         return orr_marks_have(peer->confirmed, stamp);
     }
-    if (orr_lww_is_set(stamp) && orr_id_equal(&stamp->node, &peer->id)) {
+    /* A peer that has restarted may have lost its own earlier writes. */
+    if (orr_lww_is_set(stamp) && orr_id_equal(&stamp->node, &peer->id) &&
+        stamp->incarnation >= peer->incarnation) {
         /* A fetch can bring a write before the earlier operations of its writer. */
         return stamp->incarnation != peer->incarnation || orr_marks_have(self->seen, stamp);
     }

@@ -145,23 +145,31 @@ sim_model_may_lose_base(const SimModel *model, const ModelKey *key)
     return false;
 }
 
+static bool
+has_former_member(const SimModel *model, const ModelKey *key)
+{
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        if (model->hosts[i].shard == base_of(key)->shard && !is_member(&model->hosts[i], key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A power cut has taken the base from a member, and those that still had it are forgotten. */
 static bool
 has_left_with_base(const SimModel *model, const ModelKey *key)
 {
-    bool has_left = false;
     bool is_lacking = false;
 
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         const ModelHost *host = &model->hosts[i];
 
-        if (host->shard == base_of(key)->shard && !is_member(host, key)) {
-            has_left = true;
-        } else if (is_member(host, key) && machine_of(host) != NULL && is_complete(host)) {
+        if (is_member(host, key) && machine_of(host) != NULL && is_complete(host)) {
             is_lacking |= !has_base(host, key);
         }
     }
-    return has_left && is_lacking;
+    return is_lacking && has_former_member(model, key);
 }
 
 static bool
@@ -527,6 +535,10 @@ leave_lww(const ModelSight *sight)
 {
     ModelKey *key = sight->key;
 
+    /* A FORGET can end lww at once, before the model has compared the members with the base. */
+    key->is_adrift |= sight->host->cut_ns > key->based_ns &&
+                      !has_survivor(sight->host->model, key, key->based_ns) &&
+                      has_former_member(sight->host->model, key);
     if (!is_adrift(sight->host->model, key) &&
         !orr_replication_kind(&sight->host->host->config.settings)->may_lose_data) {
         judge(sight, known_to(sight->host, key, true), false);

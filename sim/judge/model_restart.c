@@ -73,6 +73,7 @@ sim_model_note_restart(ModelHost *host)
     host->harm = SIM_HARM_NONE;
     host->unsynced_ns = from_ns;
     host->restarted_ns = host->model->world->now_ns;
+    host->cut_ns = harm != SIM_HARM_NONE ? host->restarted_ns : host->cut_ns;
     host->was_harmed = harm == SIM_HARM_SYNCED;
     if (harm != SIM_HARM_NONE &&
         (host->host->config.settings.appendfsync == ORR_APPENDFSYNC_NO ||

@@ -246,6 +246,7 @@ typedef struct ModelHost {
     OrrTime followed_ns; /* It was last seen to follow a primary at this time. */
     OrrTime served_ns;   /* It was last seen to serve as primary at this time. */
     OrrTime restarted_ns;
+    OrrTime cut_ns;      /* It last started with a disk that had lost writes then; or 0. */
     OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
     OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */

@@ -126,7 +126,31 @@ test_a_fetched_write_stays_until_its_operation_arrives(void)
     rig_clear(&rig);
 }
 
+/* The writer has the replaced value again, and no other copy could correct it. */
+static void
+test_a_write_stays_until_its_restarted_writer_has_it_again(void)
+{
+    OrrBytes key = orr_bytes_of_string("k");
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig_set(&rig, 1, "k", "1");
+    rig_run(&rig, 3000 * MS);
+    rig_sync(&rig.members[1]);
+    rig_set(&rig, 1, "k", "2");
+    rig_run(&rig, 10 * MS);
+    rig_crash(&rig, 1, false);
+    rig_run(&rig, 2 * MS);
+    T_STR_EQ(rig_get(&rig, 1, "k"), "1");
+    T_EQ(orr_lww_evict(rig.members[0].lww, key), ORR_AGAIN);
+    rig_run(&rig, 3000 * MS);
+    T_EQ(orr_lww_evict(rig.members[0].lww, key), ORR_OK);
+    T_STR_EQ(rig_get(&rig, 1, "k"), "2");
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_write_stays_until_its_restarted_writer_has_it_again),
     TEST(test_a_fetched_write_stays_until_its_operation_arrives),
     TEST(test_eviction_brings_back_no_replaced_value),
 };
