@@ -92,7 +92,9 @@ typedef struct OrrCoordinator {
     /* Gets the messages ASK, OUTCOME, QUERY, OWNERS and DONE of a move of ranges. */
     void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);
 
-    /* These five may be NULL. */
+    /* These six may be NULL. */
+    /* True if failovers may have to wait until that member is back or forgotten. */
+    bool (*is_held_up_by)(const OrrNode *node, const OrrMember *member);
     /* True if the voters may answer and yet elect no leader: they are restored, or only the
      * founder of their log may have its first entry. */
     bool (*is_stuck)(const OrrNode *node);

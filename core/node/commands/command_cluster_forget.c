@@ -186,6 +186,15 @@ forget(OrrCommandContext *context, OrrMember *member)
     }
 }
 
+/* A cluster of one shard has no other node that could forget its primary. */
+static bool
+is_needed_primary(const OrrNode *node, const OrrMember *member)
+{
+    return member->shard == orr_node_self(node)->shard && orr_member_is_primary(member) &&
+           !(node->coordinator->is_held_up_by != NULL &&
+             node->coordinator->is_held_up_by(node, member));
+}
+
 void
 orr_cluster_forget(OrrCommandContext *context)
 {
@@ -202,7 +211,7 @@ orr_cluster_forget(OrrCommandContext *context)
     }
     if (member == orr_node_self(node)) {
         orr_reply_error(context->reply, "ERR I tried hard but I can't forget myself...");
-    } else if (member->shard == orr_node_self(node)->shard && orr_member_is_primary(member)) {
+    } else if (is_needed_primary(node, member)) {
         orr_reply_error(context->reply, "ERR Can't forget my master!");
     } else if (node->role.forgotten) {
         orr_reply_error(context->reply, "ERR Nothing was forgotten: this node has itself been "

@@ -318,6 +318,12 @@ wait_reason(const OrrNode *node, OrrFoundingObstacle obstacle)
                                                   : node->consensus->founding.refusal];
 }
 
+bool
+orr_founding_is_held_up_by(const OrrNode *node, const OrrMember *member)
+{
+    return node->consensus->phase != ORR_PHASE_LOG && member->state == ORR_MEMBER_FAILED;
+}
+
 char *
 orr_founding_wait_reason(const OrrNode *node)
 {

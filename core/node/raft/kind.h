@@ -373,6 +373,8 @@ OrrFoundingObstacle orr_founding_own_obstacle(const OrrNode *node);
 OrrFoundingObstacle orr_founding_obstacle(const OrrNode *node);
 /* True if this node is the one to begin an attempt. */
 bool orr_founding_may_begin(const OrrNode *node);
+/* True if the member has failed, and this node still waits for the log. */
+bool orr_founding_is_held_up_by(const OrrNode *node, const OrrMember *member);
 /* Returns the text for an operator, which the caller frees. */
 char *orr_founding_wait_reason(const OrrNode *node);
 bool orr_consensus_awaits_founder(const OrrNode *node);
