@@ -654,7 +654,7 @@ sim_draw_timeline(SimDraw *draw)
     switch_features_on(&self);
     if (is_dense(draw)) {
         if (!sim_draw_failbacks(&self) && !sim_draw_succession(&self) &&
-            !sim_draw_wipes(&self)) {
+            !sim_draw_wipes(&self) && !sim_draw_restores(&self)) {
             draw_dense_commands(&self);
         }
     } else if ((draw->traits & HUNT_UNATTENDED) != 0) {

@@ -8,6 +8,7 @@ sim_sources += files(
   'draw_closing.c',
   'draw_contention.c',
   'draw_owners.c',
+  'draw_restores.c',
   'draw_setup.c',
   'draw_shifting.c',
   'draw_failback.c',
