@@ -552,7 +552,10 @@ begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
                       shard->leader != host->host->index &&
                           host->served_ns > host->followed_ns);
     restore_writes(host);
-    risk_last_writes(host, MODEL_IF_LISTED);
+    /* A restored node must first get the newer data of its mates. */
+    if (!host->is_restored || host->has_copy || host->is_forced) {
+        risk_last_writes(host, MODEL_IF_LISTED);
+    }
     shard->leader = host->host->index;
     shard->term = host->term;
     host->has_copy = true;
