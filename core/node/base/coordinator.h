@@ -92,7 +92,9 @@ typedef struct OrrCoordinator {
     /* Gets the messages ASK, OUTCOME, QUERY, OWNERS and DONE of a move of ranges. */
     void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);
 
-    /* These six may be NULL. */
+    /* These seven may be NULL. */
+    /* A member of the node's shard that the table of members lacks; or NULL. */
+    const OrrId *(*unmet_mate)(const OrrNode *node);
     /* True if failovers may have to wait until that member is back or forgotten. */
     bool (*is_held_up_by)(const OrrNode *node, const OrrMember *member);
     /* True if the voters may answer and yet elect no leader: they are restored, or only the

@@ -38,6 +38,7 @@ orr_restored_begin(OrrNode *node, bool has_files)
 {
     if (orr_node_is_restored(node)) {
         node->context.is_recovering = has_files;
+        node->emptied.is_catching_up = true;
         enter(node, has_files ? ORR_RESTORE_ASKS_MAP : ORR_RESTORE_CATCHES_UP);
     }
 }
@@ -134,6 +135,15 @@ orr_restored_has_heard_all(const OrrNode *node)
     return have_all_answered(node) && orr_node_has_listened(node);
 }
 
+static const OrrId *
+unmet_mate(const OrrNode *node)
+{
+    return node->context.restore_stage == ORR_RESTORE_ASKS_SHARD &&
+                   node->coordinator->unmet_mate != NULL
+               ? node->coordinator->unmet_mate(node)
+               : NULL;
+}
+
 static bool
 has_trusted_primary(const OrrNode *node)
 {
@@ -162,7 +172,7 @@ orr_restored_settle(OrrNode *node)
         orr_restored_confirm_map(node);
     }
     if (node->context.restore_stage == ORR_RESTORE_ASKS_SHARD &&
-        (has_trusted_primary(node) || have_all_answered(node))) {
+        (has_trusted_primary(node) || (have_all_answered(node) && unmet_mate(node) == NULL))) {
         node->role.was_excluded |= node->era.kind->merges; /* It asks its mates for the era. */
         enter(node, ORR_RESTORE_CATCHES_UP);
     }
@@ -186,17 +196,23 @@ static void
 name_silent_member(OrrNode *node, OrrEffects *out)
 {
     const OrrMember *awaited = orr_restored_awaited(node);
-    char ip[ORR_ADDRESS_TEXT_SIZE];
+    const OrrId *id = awaited != NULL ? &awaited->id : unmet_mate(node);
+    char name[MAX(ORR_ADDRESS_TEXT_SIZE, ORR_ID_HEX_SIZE + 1)];
     char text[2 * ORR_TRACE_TEXT_MAX];
 
-    if (awaited == NULL || orr_id_equal(&awaited->id, &node->restored.awaited_told) ||
+    if (id == NULL || orr_id_equal(id, &node->restored.awaited_told) ||
         node->now.mono_ns - node->context.boot_ns < node->config.settings.node_timeout_ns) {
         return;
     }
-    node->restored.awaited_told = awaited->id;
-    orr_address_format_ip(&awaited->address, ip);
-    g_snprintf(text, sizeof text, "is restored, and waits for %s port %u", ip,
-               awaited->address.port);
+    node->restored.awaited_told = *id;
+    if (awaited != NULL) {
+        orr_address_format_ip(&awaited->address, name);
+        g_snprintf(text, sizeof text, "is restored, and waits for %s port %u", name,
+                   awaited->address.port);
+    } else {
+        orr_id_format(id, name);
+        g_snprintf(text, sizeof text, "is restored, and waits for %s", name);
+    }
     orr_node_warn(node, text, out);
 }
 

@@ -290,6 +290,7 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
     if (orr_node_save_config(node, out)) {
         node->saved.members_change = change;
         node->saved.members_count = node->context.members->count;
+        node->saved.tombstones = node->saved.members_count - node->context.members->counting;
         node->saved.mates = sum_of_mates(node);
         node->saved.slots_digest = orr_slotmap_digest(node->context.slotmap);
         node->saved.slots_again_at =
@@ -346,6 +347,11 @@ orr_node_hurry_members(OrrNode *node)
         node->saved.members_count != 0 && node->saved.mates != sum_of_mates(node)) {
         node->saved.members_at = MIN(node->saved.members_at, node->now.mono_ns + CONFIG_SOON);
     } else if (count != node->saved.members_count) {
+        /* A tombstone is stored at once, and the disk must name the successor, too. */
+        if (node->saved.members_count != 0 &&
+            count - node->context.members->counting > node->saved.tombstones) {
+            pause = 0;
+        }
         node->saved.members_at = MIN(node->saved.members_at, node->now.mono_ns + pause);
     }
 }

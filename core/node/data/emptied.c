@@ -202,6 +202,9 @@ orr_node_awaits_data(const OrrNode *node)
     if (orr_node_self(node)->shard->slot_count == 0) {
         return false;
     }
+    if (orr_restored_is_waiting(node)) {
+        return true;
+    }
     if (node->era.kind->merges) {
         return node->context.loading;
     }
@@ -210,7 +213,7 @@ orr_node_awaits_data(const OrrNode *node)
                node->context.in_sync_ns < 0;
     }
     return node->role.fence == ORR_FENCE_BEHIND ||
-           (node->emptied.held != 0 && !node->role.has_led);
+           ((node->emptied.held != 0 || orr_node_is_restored(node)) && !node->role.has_led);
 }
 
 /* A primary without files may have replaced one whose replicas have yet to reach it. Their old

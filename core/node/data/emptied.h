@@ -14,8 +14,7 @@ typedef struct OrrEmptied {
     bool has_met_past; /* It has heard of other shards' data, or of its own shard's past. */
     bool has_short_log;  /* This process has found less of its log than the last one had synced.
                           */
-    bool is_catching_up; /* This process began without data, and has not been up to date since.
-                          */
+    bool is_catching_up; /* It began empty or restored, and has not been up to date since. */
     OrrTime provisional_until; /* it has begun to serve without files; or 0 */
 } OrrEmptied;
 

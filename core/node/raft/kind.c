@@ -680,6 +680,7 @@ const OrrCoordinator orr_raft_coordinator = {
     .open_slots_deadline = open_slots_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,
+    .unmet_mate = orr_consensus_unmet_mate,
     .is_held_up_by = orr_founding_is_held_up_by,
     .is_stuck = is_stuck,
     .needs_raft = needs_raft,

@@ -358,6 +358,7 @@ bool orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied);
 /* restored.c */
 /* True if this node is restored, and has found no leader within a node timeout. */
 bool orr_consensus_awaits_answers(const OrrNode *node);
+const OrrId *orr_consensus_unmet_mate(const OrrNode *node);
 void orr_consensus_update_trust(OrrNode *node);
 
 /* founding.c */

@@ -50,6 +50,23 @@ orr_consensus_awaits_answers(const OrrNode *node)
            node->now.mono_ns - node->context.boot_ns >= node->config.settings.node_timeout_ns;
 }
 
+/* The log names a member at once, but the nodes store its address later. */
+const OrrId *
+orr_consensus_unmet_mate(const OrrNode *node)
+{
+    const GArray *rows = node->consensus->map->members;
+
+    for (guint i = 0; i < rows->len; i++) {
+        const OrrClusterMember *row = &g_array_index(rows, OrrClusterMember, i);
+
+        if (orr_id_equal(&row->shard, &orr_node_self(node)->shard->id) &&
+            orr_members_find(node->context.members, &row->id) == NULL) {
+            return &row->id;
+        }
+    }
+    return NULL;
+}
+
 void
 orr_consensus_update_trust(OrrNode *node)
 {
