@@ -156,8 +156,10 @@ drop_seen_data(OrrLww *self, const Item *item, void *later)
 }
 
 typedef struct Fields {
-    bool has_old;  /* This member had one of them before the rebuild. */
-    bool has_ours; /* The source lacks one, or some of its increments. */
+    Mark parted;    /* This member was in touch with the source until then, at least. */
+    bool has_old;   /* This member had one of them before the rebuild. */
+    bool has_early; /* The source still has one from before they parted. */
+    bool has_ours;  /* The source lacks one, or some of its increments. */
     bool has_theirs;
 } Fields;
 
@@ -169,23 +171,41 @@ classify_field(OrrLww *self, const Item *field, void *context)
     if (lww_has_value(&field->value)) {
         bool is_old = orr_lww_is_within(self->seen, &field->value);
         bool is_ours = !orr_lww_is_within(self->compare.theirs, &field->value);
+        OrrStamp latest = orr_versioned_latest(&field->value);
 
+        fields->has_early |= is_old && !is_ours && orr_mark_of(&latest) <= fields->parted;
         fields->has_old |= is_old;
         fields->has_ours |= is_ours;
         fields->has_theirs |= !is_ours || !is_old;
     }
 }
 
+/* The source has seen the expiry in `head`, and this member has seen the source's writes. */
+static Mark
+last_contact(const OrrLww *self, const Peer *source, const Item *head)
+{
+    Mark mark =
+        MAX(MAX(self->recovered, self->dropped.parted), orr_mark_of(&head->value.expiry.stamp));
+
+    for (guint i = 0; i < self->seen->len; i++) {
+        if (orr_id_equal(&orr_marks_at(self->seen, i)->node, &source->id)) {
+            mark = MAX(mark, orr_marks_at(self->seen, i)->mark);
+        }
+    }
+    return mark;
+}
+
 /* The source has evicted the hash, deleted it, or seen it expire. The fields that stay here
- * keep their expiry, unless they join a new life before the deadline. */
+ * keep their expiry, unless they join a new life before the deadline. If the source still has
+ * an early field, it has done none of these, and a PERSIST has removed the expiry. */
 static void
 drop_seen_expiry(OrrLww *self, const Item *head, void *source)
 {
-    Fields fields = {0};
+    Fields fields = {.parted = last_contact(self, source, head)};
     Item again;
 
     orr_lww_walk_fields(self, &head->name, classify_field, &fields);
-    if (((const Peer *)source)->has_evicted ? fields.has_old
+    if (((const Peer *)source)->has_evicted ? fields.has_old && !fields.has_early
                                             : fields.has_ours && !fields.has_theirs) {
         return;
     }

@@ -225,6 +225,43 @@ test_a_rebuild_keeps_the_expiry_of_an_evicted_key(void)
     }
 }
 
+/* The source has evicted another key, and has dropped the PERSIST as it drops deletes. */
+static void
+test_a_rebuild_follows_a_persist_in_a_cache(void)
+{
+    for (unsigned writer = 0; writer < 2; writer++) {
+        for (int restarts = 0; restarts < 2; restarts++) {
+            Rig rig;
+
+            begin(&rig, 3, BY_REBUILD, 1);
+            orr_lww_set_cache(rig.members[0].lww, rig_now(&rig.members[0]), true);
+            rig_hset(&rig, writer, "k", "f", "1");
+            rig_expire(&rig, writer, "k", 30000);
+            rig_hset(&rig, writer, "k", "f", "2");
+            rig_set(&rig, 1, "other", "1");
+            rig_run(&rig, 2 * S);
+            rig_cut(&rig, 1, true);
+            rig_expire(&rig, 1, "k", 0);
+            for (unsigned at = 1; at < 3; at++) {
+                orr_lww_set_cache(rig.members[at].lww, rig_now(&rig.members[at]), true);
+                orr_lww_set_full(rig.members[at].lww, true);
+                evict(&rig, at, "other");
+            }
+            rig_run(&rig, 10 * S);
+            if (restarts) {
+                rig_stop(&rig, 0);
+                rig_start(&rig, 0);
+            }
+            rig_cut(&rig, 1, false);
+            rig_run(&rig, 25 * S);
+
+            T_EQ(rig_view(&rig, 0).rebuilds, 1);
+            T_STR_EQ(rig_hget(&rig, 0, "k", "f"), "2");
+            rig_clear(&rig);
+        }
+    }
+}
+
 static void
 absorb(Rig *rig, unsigned at, GBytes *items)
 {
@@ -671,6 +708,7 @@ static const Test TESTS[] = {
     TEST(test_no_conflict_with_a_dropped_life),
     TEST(test_an_emptied_hash_leaves_no_expiry),
     TEST(test_a_rebuild_keeps_the_expiry_of_an_evicted_key),
+    TEST(test_a_rebuild_follows_a_persist_in_a_cache),
     TEST(test_a_delete_ends_an_evicted_key),
     TEST(test_a_flush_spares_a_concurrent_new_life),
 };
