@@ -290,7 +290,6 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
     if (orr_node_save_config(node, out)) {
         node->saved.members_change = change;
         node->saved.members_count = node->context.members->count;
-        node->saved.tombstones = node->saved.members_count - node->context.members->counting;
         node->saved.mates = sum_of_mates(node);
         node->saved.slots_digest = orr_slotmap_digest(node->context.slotmap);
         node->saved.slots_again_at =
@@ -329,6 +328,21 @@ orr_node_save_for_peer(OrrNode *node, OrrMember *peer, const OrrPulse *pulse)
     }
 }
 
+/* A tombstone is stored at once. The disk must then also name a member that has just joined in
+ * place of the forgotten one. */
+static void
+hurry_successors(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    size_t tombstones = members->count - members->counting;
+
+    if (tombstones > node->saved.tombstones && node->saved.members_count != 0 &&
+        node->saved.members_count != members->count) {
+        node->saved.members_at = node->now.mono_ns;
+    }
+    node->saved.tombstones = tombstones;
+}
+
 /* Where no seeds are configured, all nodes that restart at once find each other by what is on
  * disk only: somebody new is written down soon, and what else changes when there is time. */
 void
@@ -342,16 +356,12 @@ orr_node_hurry_members(OrrNode *node)
     }
     hurry_voters(node);
     hurry_slots(node);
+    hurry_successors(node);
     /* After a restart behind a cut, the node waits only for the mates that its disk names. */
     if (node->saved.members_change != node->context.members->change &&
         node->saved.members_count != 0 && node->saved.mates != sum_of_mates(node)) {
         node->saved.members_at = MIN(node->saved.members_at, node->now.mono_ns + CONFIG_SOON);
     } else if (count != node->saved.members_count) {
-        /* A tombstone is stored at once, and the disk must name the successor, too. */
-        if (node->saved.members_count != 0 &&
-            count - node->context.members->counting > node->saved.tombstones) {
-            pause = 0;
-        }
         node->saved.members_at = MIN(node->saved.members_at, node->now.mono_ns + pause);
     }
 }

@@ -35,7 +35,7 @@ typedef struct OrrSaved {
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
-    size_t tombstones;       /* So many of them were forgotten. */
+    size_t tombstones;       /* The table had so many at the last look. */
     uint64_t mates;          /* This is the sum of the stored members of its own shard. */
     uint64_t slots_digest;   /* The last write of CONFIG had this slot map. */
     OrrTime slots_again_at;  /* A new slot map alone causes no write before this time. */
