@@ -156,6 +156,7 @@ drop_seen_data(OrrLww *self, const Item *item, void *later)
 }
 
 typedef struct Fields {
+    const Peer *source;
     Mark parted;    /* This member was in touch with the source until then, at least. */
     bool has_old;   /* This member had one of them before the rebuild. */
     bool has_early; /* The source still has one from before they parted. */
@@ -173,19 +174,21 @@ classify_field(OrrLww *self, const Item *field, void *context)
         bool is_ours = !orr_lww_is_within(self->compare.theirs, &field->value);
         OrrStamp latest = orr_versioned_latest(&field->value);
 
-        fields->has_early |= is_old && !is_ours && orr_mark_of(&latest) <= fields->parted;
+        fields->has_early |= is_old && !is_ours &&
+                             (orr_mark_of(&latest) <= fields->parted ||
+                              orr_lww_is_within(fields->source->confirmed, &field->value));
         fields->has_old |= is_old;
         fields->has_ours |= is_ours;
         fields->has_theirs |= !is_ours || !is_old;
     }
 }
 
-/* The source has seen the expiry in `head`, and this member has seen the source's writes. */
+/* The source has seen the expiry in `head`, and this member has seen the source's writes. A
+ * member that has restarted does not know more, and takes its start for the last contact. */
 static Mark
 last_contact(const OrrLww *self, const Peer *source, const Item *head)
 {
-    Mark mark =
-        MAX(MAX(self->recovered, self->dropped.parted), orr_mark_of(&head->value.expiry.stamp));
+    Mark mark = MAX(self->recovered, orr_mark_of(&head->value.expiry.stamp));
 
     for (guint i = 0; i < self->seen->len; i++) {
         if (orr_id_equal(&orr_marks_at(self->seen, i)->node, &source->id)) {
@@ -201,12 +204,12 @@ last_contact(const OrrLww *self, const Peer *source, const Item *head)
 static void
 drop_seen_expiry(OrrLww *self, const Item *head, void *source)
 {
-    Fields fields = {.parted = last_contact(self, source, head)};
+    Fields fields = {.source = source, .parted = last_contact(self, source, head)};
     Item again;
 
     orr_lww_walk_fields(self, &head->name, classify_field, &fields);
-    if (((const Peer *)source)->has_evicted ? fields.has_old && !fields.has_early
-                                            : fields.has_ours && !fields.has_theirs) {
+    if (fields.source->has_evicted ? fields.has_old && !fields.has_early
+                                   : fields.has_ours && !fields.has_theirs) {
         return;
     }
     if (fields.has_ours && lww_is_expired(&head->value, self->now.wall_ms)) {

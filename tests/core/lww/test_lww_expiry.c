@@ -235,11 +235,12 @@ test_a_rebuild_follows_a_persist_in_a_cache(void)
 
             begin(&rig, 3, BY_REBUILD, 1);
             orr_lww_set_cache(rig.members[0].lww, rig_now(&rig.members[0]), true);
-            rig_hset(&rig, writer, "k", "f", "1");
-            rig_expire(&rig, writer, "k", 30000);
-            rig_hset(&rig, writer, "k", "f", "2");
+            rig_hset(&rig, 1, "k", "f", "1");
+            rig_expire(&rig, 1, "k", 30000);
             rig_set(&rig, 1, "other", "1");
-            rig_run(&rig, 2 * S);
+            rig_run(&rig, S);
+            rig_hset(&rig, writer, "k", "f", "2");
+            rig_run(&rig, 4 * S);
             rig_cut(&rig, 1, true);
             rig_expire(&rig, 1, "k", 0);
             for (unsigned at = 1; at < 3; at++) {
