@@ -303,9 +303,8 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 /* These tell the sender's settings, if it announces its `hash-slot-by` as a capability. */
 #define ORR_PULSE_IS_CACHE 32u
 #define ORR_PULSE_ALL_VOTE 64u
-/* `held` is an old offset of the receiver's primary, and the receiver seems to lack it. If
- * `held` is 0, the receiver's shard has restarted or failed over, and no data of it is known.
- */
+/* `held` is an old offset of the receiver's primary, and the receiver seems to lack it. With
+ * a `held` of 0, it says that the receiver's empty shard has restarted or failed over. */
 #define ORR_PULSE_STALE 128u
 
 /* A primary asks the voters to agree to this before it serves new slots. */

@@ -97,7 +97,7 @@ orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *puls
 bool
 orr_node_may_have_old_files(const OrrNode *node)
 {
-    return node->emptied.has_short_log || orr_node_is_restored(node);
+    return node->emptied.has_short_log || node->context.restore_stage != ORR_RESTORE_DONE;
 }
 
 void
@@ -202,7 +202,7 @@ orr_node_awaits_data(const OrrNode *node)
     if (orr_node_self(node)->shard->slot_count == 0) {
         return false;
     }
-    if (orr_restored_is_waiting(node)) {
+    if (node->context.restore_stage >= ORR_RESTORE_ASKS_SHARD) {
         return true;
     }
     if (node->era.kind->merges) {
@@ -213,7 +213,8 @@ orr_node_awaits_data(const OrrNode *node)
                node->context.in_sync_ns < 0;
     }
     return node->role.fence == ORR_FENCE_BEHIND ||
-           ((node->emptied.held != 0 || orr_node_is_restored(node)) && !node->role.has_led);
+           ((node->emptied.held != 0 || node->context.restore_stage != ORR_RESTORE_DONE) &&
+            !node->role.has_led);
 }
 
 /* A primary without files may have replaced one whose replicas have yet to reach it. Their old
