@@ -52,8 +52,7 @@ may_be_outdated(const OrrLww *self, const Peer *peer)
     if (peer->incarnation != 0) {
         return lww_is_outdated(self, peer->seen, self->floor);
     }
-    return peer->was_absent ||
-           (self->had_stale_peer && orr_marks_get(self->current_peers, &peer->id, 1) == 0);
+    return peer->was_absent || lww_was_stale_at_start(self, peer);
 }
 
 /* True if the peer may still bring writes that it made while it lacked such a delete. */

@@ -267,12 +267,15 @@ orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer, M
     }
 }
 
-/* Without this delete, an absent member's expiry of the old hash would take the new one. */
+/* Without this delete or PERSIST, an absent member's old expiry would take the live hash. A
+ * full cache keeps the PERSIST, too: it takes only the room of the expiry that it has replaced.
+ */
 static bool
-guards_new_hash(OrrLww *self, const Item *item)
+guards_live_hash(OrrLww *self, const Item *item)
 {
     return self->some_absent && !item->name.is_field && !lww_has_value(&item->value) &&
-           !orr_lww_is_pressed(self) && orr_lww_has_live_field(self, &item->name, -1);
+           (!orr_lww_is_pressed(self) || orr_lww_is_set(&item->value.expiry.stamp)) &&
+           orr_lww_has_live_field(self, &item->name, -1);
 }
 
 /* A member that is or was absent may have added a field, which still needs the expiry. */
@@ -305,7 +308,7 @@ sweep_item(OrrLww *self, const Item *item, void *context)
         if (orr_lww_is_pressed(self) && may_go(self, value)) {
             sweep_empty_hash(self, item);
         }
-    } else if (may_go(self, value) && !guards_new_hash(self, item)) {
+    } else if (may_go(self, value) && !guards_live_hash(self, item)) {
         orr_lww_note_dropped(self, item);
         (is_expiry_of_empty(self, item) && !orr_lww_has_old_peer(self)
              ? orr_lww_remove

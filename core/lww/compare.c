@@ -184,11 +184,13 @@ classify_field(OrrLww *self, const Item *field, void *context)
 }
 
 /* The source has seen the expiry in `head`, and this member has seen the source's writes. A
- * member that has restarted does not know more, and takes its start for the last contact. */
+ * member that has restarted takes its start for the last contact, unless it had already counted
+ * the source as absent. The source then keeps a PERSIST for it (clean.c). */
 static Mark
 last_contact(const OrrLww *self, const Peer *source, const Item *head)
 {
-    Mark mark = MAX(self->recovered, orr_mark_of(&head->value.expiry.stamp));
+    Mark started = lww_was_stale_at_start(self, source) ? 0 : self->recovered;
+    Mark mark = MAX(started, orr_mark_of(&head->value.expiry.stamp));
 
     for (guint i = 0; i < self->seen->len; i++) {
         if (orr_id_equal(&orr_marks_at(self->seen, i)->node, &source->id)) {

@@ -364,6 +364,12 @@ lww_is_outdated(const OrrLww *self, const Marks *seen, const Marks *floor)
     return !orr_marks_cover(seen, floor) && !ORR_PLANTED(&self->config, NO_REBUILD);
 }
 
+static inline bool
+lww_was_stale_at_start(const OrrLww *self, const Peer *peer)
+{
+    return self->had_stale_peer && orr_marks_get(self->current_peers, &peer->id, 1) == 0;
+}
+
 /* True if this member may have items whose deletes the peer has dropped. */
 static inline bool
 lww_is_below_floor(const OrrLww *self, const Peer *peer)

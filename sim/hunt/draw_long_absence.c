@@ -29,11 +29,6 @@ static const SimHuntRow departures[] = {
     {0},
 };
 
-static const SimHuntRow backups[] = {
-    {1, "kill {restored} taking a backup  restart after 0s", 0, 0, 0, NULL},
-    {0},
-};
-
 static const SimHuntRow restores[] = {
     {1, "kill {restored} {secretly}restoring the backup  restart after {0s|{election}}", 0,
      HUNT_NEW_IDS, HUNT_WIPED | HUNT_LOST_DISK, NULL},
@@ -188,7 +183,7 @@ sim_draw_long_absence(Timeline *self)
     }
     back_ms = draw_changes(self, ban_ms + 100);
     sim_draw_aim_at(draw, draw->leaver_shard);
-    sim_draw_from(self, is_restored ? backups : departures, "{leaver}", away_ms,
+    sim_draw_from(self, is_restored ? sim_hunt_backups : departures, "{leaver}", away_ms,
                   back_ms - away_ms);
     if (is_restored) {
         sim_draw_from(self, restores, "{leaver}", back_ms, 0);

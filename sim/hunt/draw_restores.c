@@ -7,7 +7,7 @@
 
 #define LATER "  restart after {0s|0s|100ms|{lasts}}"
 
-static const SimHuntRow backups[] = {
+const SimHuntRow sim_hunt_backups[] = {
     {1, "kill {restored} taking a backup  restart after 0s", 0, 0, 0, NULL},
     {0},
 };
@@ -47,7 +47,7 @@ sim_draw_restores(Timeline *self)
     sim_draw_aim_at(draw, draw->home);
     restored = sim_templates_expand(templates, "{member}");
     sim_templates_set(templates, "restored", restored);
-    sim_draw_from(self, backups, restored, at_ms, 0);
+    sim_draw_from(self, sim_hunt_backups, restored, at_ms, 0);
     for (unsigned count = sim_templates_below(templates, 5); count > 0; count--) {
         at_ms += sim_draw_between_ms(draw, 30, 200);
         sim_draw_aim_at(draw, draw->home);

@@ -70,6 +70,7 @@ void sim_draw_contention(Timeline *self);
  * dense runs that fit them, and return false for the others. */
 bool sim_draw_failbacks(Timeline *self);
 bool sim_draw_restores(Timeline *self);
+extern const SimHuntRow sim_hunt_backups[];
 bool sim_draw_succession(Timeline *self);
 bool sim_draw_wipes(Timeline *self);
 

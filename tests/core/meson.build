@@ -66,6 +66,7 @@ core_tests = {
     'reconcile',
     'lww',
     'lww_evict',
+    'lww_evict_expiry',
     'lww_expiry',
     'lww_expiry_random',
     'lww_faults',

@@ -3,6 +3,7 @@
  * Configured claims all have version 1, and the smaller shard id wins a tie. A new node with a
  * copied file could so take the slots of a shard that has data. Therefore a shard with data
  * beats one without, and its primary then repeats its claim with a greater version. */
+#include "membership/staleness.h"
 #include "node/cluster/apply.h"
 #include "node/epoch_vote/kind.h"
 
@@ -16,7 +17,8 @@ has_data(const OrrNode *node, const OrrId *shard_id)
         orr_keyspace_count(node->keyspace) > 0) {
         return true;
     }
-    for (const OrrMember *mate = shard != NULL && shard->filled > 1 ? shard->mates : NULL;
+    for (const OrrMember *mate = shard != NULL && shard->filled >= ORR_FILLED_MIN ? shard->mates
+                                                                                  : NULL;
          mate != NULL; mate = mate->next_mate) {
         if (orr_member_counts(mate) && mate->state == ORR_MEMBER_ALIVE) {
             return true;

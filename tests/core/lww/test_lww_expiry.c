@@ -188,126 +188,6 @@ test_a_field_brings_the_start_of_its_hash(void)
     }
 }
 
-static void
-evict(Rig *rig, unsigned at, const char *key)
-{
-    orr_lww_set_full(rig->members[at].lww, true);
-    T_EQ(orr_lww_evict(rig->members[at].lww, orr_bytes_of_string(key)), ORR_OK);
-}
-
-/* A member that is rebuilt from a source which has evicted a key keeps the expiry of its own
- * writes to that key, and knows that it lacks evicted keys. */
-static void
-test_a_rebuild_keeps_the_expiry_of_an_evicted_key(void)
-{
-    for (Kind kind = COUNTER; kind < KINDS; kind++) {
-        Rig rig;
-
-        begin(&rig, 3, BY_REBUILD, 1);
-        add_bit(&rig, 1, kind, "k", 0);
-        expire(&rig, 1, kind, "k", 30000);
-        rig_run(&rig, 2 * S);
-        rig_cut(&rig, 1, true);
-        add_bit(&rig, 0, kind, "k", 1);
-        evict(&rig, 1, "k");
-        evict(&rig, 2, "k");
-        rig_set(&rig, 1, "other", NULL);
-        rig_run(&rig, 10 * S);
-        orr_lww_set_full(rig.members[0].lww, true);
-        rig_cut(&rig, 1, false);
-        rig_run(&rig, 5 * S);
-
-        T_TRUE(orr_lww_has_evicted(rig.members[0].lww));
-        T_EQ(bits_at(&rig, 0, kind, "k"), 2);
-        rig_run(&rig, 20 * S);
-        T_EQ(bits_at(&rig, 0, kind, "k"), 0);
-        rig_clear(&rig);
-    }
-}
-
-/* The source has evicted another key, and has dropped the PERSIST as it drops deletes. */
-static void
-test_a_rebuild_follows_a_persist_in_a_cache(void)
-{
-    for (unsigned writer = 0; writer < 2; writer++) {
-        for (int restarts = 0; restarts < 2; restarts++) {
-            Rig rig;
-
-            begin(&rig, 3, BY_REBUILD, 1);
-            orr_lww_set_cache(rig.members[0].lww, rig_now(&rig.members[0]), true);
-            rig_hset(&rig, 1, "k", "f", "1");
-            rig_expire(&rig, 1, "k", 30000);
-            rig_set(&rig, 1, "other", "1");
-            rig_run(&rig, S);
-            rig_hset(&rig, writer, "k", "f", "2");
-            rig_run(&rig, 4 * S);
-            rig_cut(&rig, 1, true);
-            rig_expire(&rig, 1, "k", 0);
-            for (unsigned at = 1; at < 3; at++) {
-                orr_lww_set_cache(rig.members[at].lww, rig_now(&rig.members[at]), true);
-                orr_lww_set_full(rig.members[at].lww, true);
-                evict(&rig, at, "other");
-            }
-            rig_run(&rig, 10 * S);
-            if (restarts) {
-                rig_stop(&rig, 0);
-                rig_start(&rig, 0);
-            }
-            rig_cut(&rig, 1, false);
-            rig_run(&rig, 25 * S);
-
-            T_EQ(rig_view(&rig, 0).rebuilds, 1);
-            T_STR_EQ(rig_hget(&rig, 0, "k", "f"), "2");
-            rig_clear(&rig);
-        }
-    }
-}
-
-static void
-absorb(Rig *rig, unsigned at, GBytes *items)
-{
-    T_EQ(orr_lww_absorb(rig->members[at].lww, rig_now(&rig->members[at]), NULL,
-                        orr_bytes(g_bytes_get_data(items, NULL), g_bytes_get_size(items))),
-         ORR_OK);
-}
-
-static GBytes *
-export_key(Rig *rig, unsigned at, const char *key)
-{
-    OrrBytes items = orr_lww_export(rig->members[at].lww, orr_bytes_of_string(key));
-
-    return g_bytes_new(items.data, items.size);
-}
-
-/* The delete of an evicted key ends its life also at members that have not heard of the
- * eviction, whether the old data or the delete reaches them first. */
-static void
-test_a_delete_ends_an_evicted_key(void)
-{
-    for (Kind kind = COUNTER; kind < KINDS; kind++) {
-        g_autoptr(GBytes) old = NULL;
-        g_autoptr(GBytes) deleted = NULL;
-        Rig rig;
-
-        begin(&rig, 3, BY_BACKLOG, 1);
-        add_bit(&rig, 1, kind, "k", 0);
-        rig_run(&rig, 2 * S);
-        rig_cut(&rig, 1, true);
-        evict(&rig, 0, "k");
-        evict(&rig, 2, "k");
-        rig_set(&rig, 0, "k", NULL);
-        old = export_key(&rig, 1, "k");
-        deleted = export_key(&rig, 0, "k");
-        absorb(&rig, 1, deleted);
-        absorb(&rig, 2, deleted);
-        absorb(&rig, 2, old);
-
-        T_EQ(bits_at(&rig, 1, kind, "k"), 0);
-        T_EQ(bits_at(&rig, 2, kind, "k"), 0);
-        rig_clear(&rig);
-    }
-}
-
 /* The flushing member still stores the expired life, but has not seen the next one. */
 static void
 test_a_flush_spares_a_concurrent_new_life(void)
@@ -476,34 +356,6 @@ test_an_emptied_hash_leaves_no_expiry(void)
     }
 }
 
-/* A cache adds to its count while the others evict the counter and stop waiting for it. The
- * counter does not go on from a part of its old value. */
-static void
-test_a_rebuild_leaves_no_part_of_a_counter(void)
-{
-    Rig rig;
-
-    begin(&rig, 3, BY_REBUILD, 1);
-    for (unsigned i = 0; i < 3; i++) {
-        orr_lww_set_cache(rig.members[i].lww, rig_now(&rig.members[i]), true);
-    }
-    rig_add(&rig, 0, "k", 1);
-    rig_add(&rig, 1, "k", 2);
-    rig_run(&rig, 2 * S);
-    rig_cut(&rig, 1, true);
-    rig_add(&rig, 0, "k", 4);
-    evict(&rig, 1, "k");
-    evict(&rig, 2, "k");
-    rig_set(&rig, 1, "other", NULL);
-    rig_run(&rig, 10 * S);
-    rig_cut(&rig, 1, false);
-    rig_run(&rig, 10 * S);
-
-    T_EQ(bits_at(&rig, 0, COUNTER, "k"), 0);
-    T_TRUE(rig_is_equal(&rig));
-    rig_clear(&rig);
-}
-
 /* Three members that clean up a third of a second apart; the first is then cut off. */
 static void
 begin_in_turns(Rig *rig)
@@ -595,65 +447,6 @@ test_a_conflict_after_a_restart(void)
     }
 }
 
-/* A member evicts a hash that expires, and begins it anew behind a cut. The old fields of the
- * other member do not stay for good, whether they came before the expiry or after it. */
-static void
-test_evicted_fields_do_not_outlive_their_expiry(void)
-{
-    Rig rig;
-
-    rig_fill(&rig, 2, 1);
-    rig_hset(&rig, 0, "h", "before", "1");
-    rig_expire(&rig, 0, "h", 30000);
-    rig_hset(&rig, 0, "h", "after", "1");
-    rig_run(&rig, 5 * ORR_NS_PER_S);
-    rig_cut(&rig, 1, true);
-    T_EQ(orr_lww_evict(rig.members[0].lww, orr_bytes_of_string("h")), ORR_OK);
-    rig_hset(&rig, 1, "h", "concurrent", "1");
-    rig_run(&rig, ORR_NS_PER_S);
-    rig_hset(&rig, 0, "h", "new", "1");
-    rig_cut(&rig, 1, false);
-    rig_run(&rig, 30 * ORR_NS_PER_S);
-
-    for (unsigned i = 0; i < 2; i++) {
-        T_STR_EQ(rig_hget(&rig, i, "h", "before"), "-");
-        T_STR_EQ(rig_hget(&rig, i, "h", "after"), "-");
-        T_STR_EQ(rig_hget(&rig, i, "h", "concurrent"), "1");
-        T_STR_EQ(rig_hget(&rig, i, "h", "new"), "1");
-    }
-    rig_clear(&rig);
-}
-
-/* A member evicts a counter, and begins a new one after the deadline. A reply with the old
- * counter was on its way, and its sender is lost before it can end that life. */
-static void
-test_a_late_reply_brings_no_expired_sum_back(void)
-{
-    Rig rig;
-
-    begin(&rig, 2, BY_BACKLOG, 1);
-    rig_add(&rig, 1, "k", 1);
-    rig_run(&rig, 2300 * MS); /* No heartbeat makes the expiry stable before the cut. */
-    rig_expire(&rig, 0, "k", 500);
-    rig_run(&rig, 200 * MS);
-    rig_cut(&rig, 1, true);
-    OrrBytes exported = orr_lww_export(rig.members[1].lww, orr_bytes_of_string("k"));
-    g_autofree uint8_t *reply = g_memdup2(exported.data, exported.size);
-
-    T_EQ(orr_lww_evict(rig.members[0].lww, orr_bytes_of_string("k")), ORR_OK);
-    rig_run(&rig, S);
-    rig_add(&rig, 0, "k", 10);
-    rig_expire(&rig, 0, "k", 60000);
-    T_EQ(orr_lww_absorb(rig.members[0].lww, rig_now(&rig.members[0]), NULL,
-                        orr_bytes(reply, exported.size)),
-         ORR_OK);
-
-    T_STR_EQ(rig_get(&rig, 0, "k"), "10");
-    rig_run(&rig, 60 * S);
-    T_STR_EQ(rig_get(&rig, 0, "k"), "-");
-    rig_clear(&rig);
-}
-
 /* A member that lags renews an old string, and then gets a later one that has expired. It ends
  * that life, and leaves the SET that has followed it. */
 static void
@@ -690,8 +483,6 @@ test_the_end_of_a_late_life_spares_a_later_set(void)
 
 static const Test TESTS[] = {
     TEST(test_the_end_of_a_late_life_spares_a_later_set),
-    TEST(test_a_late_reply_brings_no_expired_sum_back),
-    TEST(test_evicted_fields_do_not_outlive_their_expiry),
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
     TEST(test_a_renewal_keeps_the_key),
@@ -704,13 +495,9 @@ static const Test TESTS[] = {
     TEST(test_only_old_keys_are_kept_for_the_absent),
     TEST(test_a_hash_wins_over_a_counter),
     TEST(test_a_conflict_after_a_restart),
-    TEST(test_a_rebuild_leaves_no_part_of_a_counter),
     TEST(test_a_delete_that_one_member_has_dropped),
     TEST(test_no_conflict_with_a_dropped_life),
     TEST(test_an_emptied_hash_leaves_no_expiry),
-    TEST(test_a_rebuild_keeps_the_expiry_of_an_evicted_key),
-    TEST(test_a_rebuild_follows_a_persist_in_a_cache),
-    TEST(test_a_delete_ends_an_evicted_key),
     TEST(test_a_flush_spares_a_concurrent_new_life),
 };
 
