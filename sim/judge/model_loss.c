@@ -473,6 +473,10 @@ has_copy_now(ModelHost *host, const OrrNodeView *view)
             host->copy_offset = 0;
             return false;
         }
+        /* A copy from a replaced primary lacks the writes that this primary lacks. */
+        if (primary != sim_model_shard(host->model, host->shard)->leader) {
+            host->joined_ns = MIN(host->joined_ns, host->model->hosts[primary].joined_ns);
+        }
         return has_caught_up(host, view, host->model->hosts[primary].host);
     }
     /* Under lww a smaller offset is that of an earlier era. */
