@@ -290,13 +290,31 @@ answer(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to, OrrMember *p
 
 /* Answers in */
 
+/* The peer has read its clock at some time between the probe and the answer. After a pause of
+ * either node, that time is far from the middle, so only a certain difference counts. */
+static void
+measure_clock(OrrContext *context, OrrMember *peer, const OrrPulse *pulse,
+              int64_t round_trip_ms)
+{
+    int64_t least = pulse->cluster_ms - context->cluster_ms;
+
+    peer->clock_ahead_ms = round_trip_ms <= ORR_CLOCK_STEP_MS
+                               ? least + round_trip_ms / 2
+                               : CLAMP(0, least, least + round_trip_ms);
+    peer->probe.has_rough_clock = round_trip_ms > 2 * ORR_CLOCK_STEP_MS;
+    peer->clock_is_new = pulse->clock_is_new != 0;
+    peer->clock_stepped_ms = pulse->clock_stepped_ms;
+    context->clocks_differ |= ABS(peer->clock_ahead_ms) > ORR_CLOCK_STEP_MS;
+    peer->wall_ahead_ms = pulse->host_ahead_ms;
+    context->walls_differ |= peer->wall_ahead_ms != 0;
+}
+
 static void
 on_answer(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrMessage *message,
           OrrEffects *out)
 {
     OrrProbe *probe = &peer->probe;
     OrrTime sent = (OrrTime)message->pulse.probe;
-    int64_t ahead;
 
     if (sent <= 0 || sent > now_ns || sent <= probe->answered ||
         sent < detector->context->boot_ns) {
@@ -305,16 +323,7 @@ on_answer(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrMessa
     if (detector->hooks != NULL) {
         detector->hooks->on_answer(detector->owner, sent, peer, &message->pulse);
     }
-    ahead = message->pulse.cluster_ms + (now_ns - sent) / 2 / ORR_NS_PER_MS -
-            detector->context->cluster_ms;
-    peer->clock_ahead_ms = ahead;
-    peer->clock_is_new = message->pulse.clock_is_new != 0;
-    peer->clock_stepped_ms = message->pulse.clock_stepped_ms;
-    if (ahead > ORR_CLOCK_STEP_MS || ahead < -ORR_CLOCK_STEP_MS) {
-        detector->context->clocks_differ = true;
-    }
-    peer->wall_ahead_ms = message->pulse.host_ahead_ms;
-    detector->context->walls_differ |= peer->wall_ahead_ms != 0;
+    measure_clock(detector->context, peer, &message->pulse, (now_ns - sent) / ORR_NS_PER_MS);
     probe->answered = sent;
     orr_late_answered(detector, probe);
     probe->awaiting = 0;

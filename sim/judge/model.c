@@ -1,11 +1,17 @@
 /* model.c - the keys and writes of the model, its notes, and what the world tells it. */
+#include "fault.h"
 #include "judge_state.h"
 #include "lww/host.h"
 #include "model_state.h"
 
+#include <orrery/context.h>
 #include <orrery/keyspace.h>
 #include <orrery/slotmap.h>
 #include <orrery/slots.h>
+
+/* A host's clock counts as right up to this error and this drift. */
+#define RIGHT_CLOCK_MS 100
+#define RIGHT_CLOCK_PPM 1000
 
 SimModel *
 sim_model_of(const SimWorld *world)
@@ -144,6 +150,27 @@ int64_t
 sim_model_clock(const SimHost *host)
 {
     return orr_node_cluster_ms(host->node, sim_host_now(host));
+}
+
+/* The model judges deadlines by the nodes' own clocks, so it checks these here. */
+static void
+check_clock(SimModel *model, const SimHost *host, int64_t clock_ms)
+{
+    const SimWorld *world = model->world;
+    int64_t wall_ms = sim_clock_wall_error_ns(&host->clock, world->now_ns) / ORR_NS_PER_MS;
+    int64_t error_ms = clock_ms - SIM_CLOCK_EPOCH_MS - world->now_ns / ORR_NS_PER_MS;
+
+    model->wall_error_ms = MAX(model->wall_error_ms, ABS(wall_ms));
+    if (model->wall_error_ms <= RIGHT_CLOCK_MS && ABS(error_ms) > ORR_CLOCK_STEP_MS &&
+        !sim_faults_clock_was_off(world, RIGHT_CLOCK_PPM, 0)) {
+        g_autofree char *note = g_strdup_printf(
+            "a clock is wrong: keys expire %" G_GINT64_FORMAT
+            " ms too %s on %s at %.3f s, although the clocks of all hosts have been right",
+            ABS(error_ms), error_ms > 0 ? "early" : "late", host->spec->name,
+            sim_model_seconds(model, world->now_ns));
+
+        sim_model_report(model, note);
+    }
 }
 
 /* ---- keys and writes */
@@ -383,6 +410,7 @@ sim_model_on_step(SimHost *host)
         int64_t clock_ms = sim_model_clock(host);
 
         sim_model_note_clock(self->model, clock_ms);
+        check_clock(self->model, host, clock_ms);
         if (clock_ms < self->clock_ms - ORR_HLC_AHEAD_MAX_MS) {
             self->model->set_back_ns = host->world->now_ns;
         }

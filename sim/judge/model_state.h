@@ -309,6 +309,7 @@ struct SimModel {
     /* The least and the most by which any clock has been ahead of the simulated time. */
     int64_t ahead_least_ms;
     int64_t ahead_most_ms;
+    int64_t wall_error_ms;  /* The wall clock of no running host has been further off. */
     OrrTime set_back_ns;    /* A node last corrected a fast cluster clock at this time; or 0. */
     GArray *answers;        /* of ModelAnswer, in order of time */
     ModelRun run;           /* of the command that a node executes now */

@@ -176,6 +176,7 @@ typedef struct OrrProbe {
     bool had_unsaved_epoch;  /* It gave its latest grant without storing this node's epoch. */
     bool had_unsaved_offset; /* Its latest answer had OrrPulse.has_unsaved_offset. */
     uint64_t slots_digest;   /* Its latest probe or answer had this digest of the slot map. */
+    bool has_rough_clock;    /* Its latest answer was too slow to confirm this node's clock. */
 } OrrProbe;
 
 typedef struct OrrMember {

@@ -164,7 +164,8 @@ typedef struct Poll {
     size_t count;             /* The first is this node's. */
     size_t in_favour;         /* of this node's present time */
     bool differ;              /* The present time of a peer is another. */
-    const OrrMember *peer;    /* the last one */
+    size_t rough;          /* The answers of so many peers were too slow to confirm a time. */
+    const OrrMember *peer; /* the last one */
 } Poll;
 
 /* Without `counts`, all peers do. */
@@ -184,11 +185,18 @@ poll_peers(Poll *poll, int64_t host_ms, const OrrContext *context,
             poll->hosts[poll->count] = member->clock_ahead_ms + member->wall_ahead_ms;
             poll->ahead[poll->count++] = member->clock_ahead_ms - member->clock_stepped_ms;
             poll->differ |= is_step(member->clock_ahead_ms);
+            poll->rough += member->probe.has_rough_clock;
         }
     }
     for (size_t i = 0; i < poll->count; i++) {
         poll->in_favour += !is_step(poll->ahead[i]);
     }
+}
+
+static bool
+is_rough(const Poll *poll)
+{
+    return 2 * poll->rough >= poll->count - 1 && poll->rough > 0;
 }
 
 /* New clocks confirm each other only if no running member is likely to be unheard. The clock of
@@ -198,7 +206,7 @@ is_decided(const Poll *poll, const OrrContext *context, OrrTime now_ns)
 {
     size_t members = MIN(context->members->counting, HOSTS_MAX);
 
-    return orr_slotmap_uncovered(context->slotmap) < ORR_SLOT_COUNT &&
+    return orr_slotmap_uncovered(context->slotmap) < ORR_SLOT_COUNT && !is_rough(poll) &&
            ((members > 1 && poll->count >= members && !poll->differ) ||
             (now_ns - context->boot_ns >= TIE_NS && 2 * poll->in_favour > members));
 }
@@ -215,7 +223,7 @@ find_step(OrrClusterClock *clock, OrrNow now, OrrContext *context)
                context->clock_is_new ? is_confirmed : may_be_confirmed);
     if (context->clock_is_new && poll.count > 1) {
         step = median_of(poll.ahead + 1, poll.count - 1);
-        context->clock_is_new = is_step(step);
+        context->clock_is_new = is_step(step) || is_rough(&poll);
         clock->tied_at = 0;
         return step;
     }

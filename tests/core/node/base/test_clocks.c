@@ -281,7 +281,40 @@ test_a_new_replica_follows_a_new_primary(void)
     box_free(box);
 }
 
+/* The first answers have waited in the paused node. They must neither move a right clock nor
+ * confirm a wrong one. */
+static void
+test_a_node_restarts_beside_a_paused_one(void)
+{
+    static const int64_t WRONG_MS[] = {0, -5000, 5000, HOUR_MS};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(WRONG_MS); i++) {
+        OrrSettings settings = orr_settings_default();
+        Box *box = box_new(2, 0, &settings);
+        int64_t most_ms = 0;
+        int64_t error_ms = 0;
+
+        box_boot_all(box);
+        box_run(box, 5 * ORR_NS_PER_S);
+        box->nodes[0].paused = true;
+        restart_with_clock(box, 1, WRONG_MS[i]);
+        box_run(box, 14 * ORR_NS_PER_S);
+        box_resume(box, 0);
+        for (int tick = 0; tick < 50; tick++) {
+            box_run(box, 100 * ORR_NS_PER_MS);
+            error_ms = orr_node_cluster_ms(box->nodes[1].node, box_now(box, 1)) -
+                       box_now(box, 0).wall_ms;
+            most_ms = MAX(most_ms, ABS(error_ms));
+        }
+
+        T_TRUE(most_ms <= ABS(WRONG_MS[i]) + 100);
+        T_TRUE(ABS(error_ms) <= 100);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_node_restarts_beside_a_paused_one),
     TEST(test_an_upgraded_node_follows_its_only_peer),
     TEST(test_a_new_replica_follows_a_new_primary),
     TEST(test_two_wrong_clocks_start_first),
