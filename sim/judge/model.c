@@ -410,7 +410,6 @@ sim_model_on_step(SimHost *host)
         int64_t clock_ms = sim_model_clock(host);
 
         sim_model_note_clock(self->model, clock_ms);
-        check_clock(self->model, host, clock_ms);
         if (clock_ms < self->clock_ms - ORR_HLC_AHEAD_MAX_MS) {
             self->model->set_back_ns = host->world->now_ns;
         }
@@ -421,7 +420,11 @@ sim_model_on_step(SimHost *host)
         self->model->has_had_cache |=
             settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
         /* A node that has refused its state files has no keyspace. */
-        if (self->was_harmed && orr_node_keyspace(host->node) != NULL) {
+        if (orr_node_keyspace(host->node) == NULL) {
+            return;
+        }
+        check_clock(self->model, host, clock_ms);
+        if (self->was_harmed) {
             self->was_harmed = false;
             sim_model_note_lost_copy(self,
                                      orr_keyspace_count(orr_node_keyspace(host->node)) == 0);

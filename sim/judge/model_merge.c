@@ -126,6 +126,23 @@ continues_sum(const Item *item, const ModelWrite *write)
     return sim_model_item(&write->before, item->name) != NULL;
 }
 
+/* True if the judged member is a cache that lacks the counter, and may have heard of this
+ * increment only from a member that was being rebuilt. */
+static bool
+may_stay_evicted(const Item *item, const ModelWrite *write)
+{
+    const ModelHost *judged = item->window->sight->host;
+    bool has_rebuilt_mate = false;
+
+    for (uint32_t i = 0; i < judged->model->world->host_count; i++) {
+        const ModelHost *mate = &judged->model->hosts[i];
+
+        has_rebuilt_mate |= mate->shard == judged->shard && mate->rebuilt_ns >= write->at_ns;
+    }
+    return has_rebuilt_mate && item->found == NULL &&
+           judged->host->config.settings.maxmemory > 0;
+}
+
 /* A cache that is rebuilt forgets a counter to which it had added before, if its source has
  * evicted that, or seen it end. An increment with a new stamp no longer tells when it began.
  * It also forgets its own copy of an evicted counter that another member has continued. */
@@ -138,7 +155,8 @@ may_be_forgotten(const Item *item, unsigned index)
 
     return item->window->is_cache && has(item->adds, index) &&
            (hosts[write->host].rebuilt_ns >= write->at_ns ||
-            (sight->host->rebuilt_ns >= write->at_ns && sight->key->evicted_ns >= 0)) &&
+            ((sight->host->rebuilt_ns >= write->at_ns || may_stay_evicted(item, write)) &&
+             sight->key->evicted_ns >= 0)) &&
            (continues_sum(item, write) || !item->window->trusts_clocks);
 }
 
