@@ -2,6 +2,8 @@
 #ifndef ORR_MEMBERSHIP_TELL_H
 #define ORR_MEMBERSHIP_TELL_H
 
+#include "base/xxh3.h"
+
 #include <orrery/sender.h>
 
 #include <orrery/members.h>
@@ -21,9 +23,23 @@ orr_member_is_in_reach(const OrrMember *member)
     return orr_member_answers(member) && member->probe.refused_since == 0;
 }
 
+/* Returns the value of OrrMessage.addressee for that id. It is never 0. */
+static inline uint32_t
+orr_addressee_of(const OrrId *id)
+{
+    return (uint32_t)orr_xxh3(orr_bytes(id->bytes, sizeof id->bytes), 0) | 1;
+}
+
+static inline bool
+orr_message_is_for(const OrrMessage *message, const OrrId *id)
+{
+    return message->addressee == 0 || message->addressee == orr_addressee_of(id);
+}
+
 static inline void
 orr_tell_member(OrrSender *sender, OrrEffects *out, const OrrMember *to, OrrMessage *message)
 {
+    message->addressee = orr_addressee_of(&to->id);
     orr_address_message(to, message);
     orr_sender_send(sender, out, &to->address, message);
 }

@@ -1,4 +1,5 @@
 /* peer.c - a frame of a member goes to the machine that it concerns. */
+#include "membership/tell.h"
 #include "node/admission.h"
 #include "node/base/coordinator.h"
 #include "node/clients/forward.h"
@@ -337,6 +338,9 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     if (orr_id_equal(&message.sender, &node->sender.self)) {
         orr_node_on_own_id(node, from, &message, out);
         return ORR_OK;
+    }
+    if (!orr_message_is_for(&message, &node->sender.self)) {
+        return ORR_OK; /* The sender means an earlier node at this address. */
     }
     peer =
         node->life == ORR_LIFE_UP ? orr_admission_find_sender(node, from, &message, out) : NULL;

@@ -19,6 +19,7 @@ typedef struct Field {
 /* Tags of one body must differ, also from those of ANY_BODY. */
 static const Field FIELDS[] = {
     FIELD(1, ANY_BODY, as_of_ns),
+    FIELD(40, ANY_BODY, addressee),
     FIELD(2, ORR_BODY_PULSE, pulse.voters_state),
     FIELD(11, ORR_BODY_PULSE, pulse.held),
     FIELD(3, ORR_BODY_PULSE, pulse.host_ahead_ms),
@@ -49,7 +50,7 @@ static const Field FIELDS[] = {
 #define FIELD_SIZE_MAX (2u + 8u)                /* no field is an id so far */
 #define BYTE_FIELDS 9u                          /* So many have one byte. */
 #define SHORT_FIELDS 3u                         /* So many of a pulse have two or four bytes. */
-#define PULSE_FIELDS (G_N_ELEMENTS(FIELDS) - 1) /* A pulse has more than any other body. */
+#define PULSE_FIELDS (G_N_ELEMENTS(FIELDS) - 2) /* A pulse has more than any other body. */
 G_STATIC_ASSERT((PULSE_FIELDS * FIELD_SIZE_MAX) - BYTE_FIELDS * 7 - SHORT_FIELDS * 4 + 2 <=
                 ORR_FIELDS_SIZE_MAX);
 

@@ -127,7 +127,7 @@ continues_sum(const Item *item, const ModelWrite *write)
 }
 
 /* True if the judged member is a cache that lacks the counter, and may have heard of this
- * increment only from a member that was being rebuilt. */
+ * increment only from a member that was being filled or rebuilt. */
 static bool
 may_stay_evicted(const Item *item, const ModelWrite *write)
 {
@@ -137,7 +137,8 @@ may_stay_evicted(const Item *item, const ModelWrite *write)
     for (uint32_t i = 0; i < judged->model->world->host_count; i++) {
         const ModelHost *mate = &judged->model->hosts[i];
 
-        has_rebuilt_mate |= mate->shard == judged->shard && mate->rebuilt_ns >= write->at_ns;
+        has_rebuilt_mate |= mate->shard == judged->shard &&
+                            MAX(mate->rebuilt_ns, mate->wiped_ns) >= write->at_ns;
     }
     return has_rebuilt_mate && item->found == NULL &&
            judged->host->config.settings.maxmemory > 0;

@@ -148,6 +148,9 @@ sample_message(OrrRng *rng, OrrMessageType type, uint8_t *buffer)
     if (orr_rng_below(rng, 2) == 0) {
         message.as_of_ns = (OrrTime)(orr_rng_next(rng) >> orr_rng_between(rng, 1, 63));
         message.reads_fields = message.as_of_ns != 0;
+        if (orr_message_body(type) != ORR_BODY_PULSE) {
+            message.addressee = (uint32_t)message.as_of_ns;
+        }
     }
     switch (orr_message_body(type)) {
     case ORR_BODY_PULSE:

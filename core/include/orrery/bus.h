@@ -543,6 +543,9 @@ typedef struct OrrMessage {
      * that the sender has received, by the receiver's clock. It shows the receiver how old the
      * message can be. */
     OrrTime as_of_ns;
+    /* An optional field: a hash of the id of the member for which the message is meant, or 0.
+     * Another node may have that member's address by now. Probes and their answers lack it. */
+    uint32_t addressee;
     union {
         OrrPulse pulse;
         OrrRefusal refusal;

@@ -3,6 +3,7 @@
 
 #include "box.h"
 
+#include "membership/tell.h"
 #include "node/internal.h"
 
 #define PRIMARY 0u
@@ -24,7 +25,7 @@ cluster(void)
 /* A replica asks its primary to pause, with the words that it would have used at `as_of_ns`; 0:
  * as a node of the first release. */
 static void
-ask_to_pause(Box *box, OrrTime as_of_ns)
+ask_at_address(Box *box, OrrTime as_of_ns, uint32_t addressee)
 {
     const OrrNode *replica = box->nodes[REPLICA].node;
     const OrrShard *shard = orr_node_self(replica)->shard;
@@ -34,6 +35,7 @@ ask_to_pause(Box *box, OrrTime as_of_ns)
                           .incarnation = replica->sender.incarnation,
                           .reads_fields = as_of_ns != 0,
                           .as_of_ns = as_of_ns,
+                          .addressee = addressee,
                           .handover = {shard->id, shard->epoch, 0, 2000}};
     uint8_t frame[512];
     OrrEvent event = {.type = ORR_EVENT_RECEIVED};
@@ -42,6 +44,12 @@ ask_to_pause(Box *box, OrrTime as_of_ns)
     event.received.lane = ORR_LANE_CONTROL;
     event.received.frame = orr_bytes(frame, orr_bus_encode(&message, frame));
     T_EQ(box_event(box, PRIMARY, &event), ORR_OK);
+}
+
+static void
+ask_to_pause(Box *box, OrrTime as_of_ns)
+{
+    ask_at_address(box, as_of_ns, 0);
 }
 
 static bool
@@ -83,7 +91,22 @@ test_the_first_words_after_a_silence_are_ignored(void)
     box_free(box);
 }
 
+static void
+test_a_frame_for_an_earlier_node_at_the_address_is_ignored(void)
+{
+    Box *box = cluster();
+    OrrId earlier = orr_id_of_name(orr_bytes_of_string("earlier"));
+    OrrTime as_of_ns = box->now_ns - ORR_NS_PER_S / 2;
+
+    ask_at_address(box, as_of_ns, orr_addressee_of(&earlier));
+    T_FALSE(is_paused(box));
+    ask_at_address(box, as_of_ns, orr_addressee_of(&box->nodes[PRIMARY].node->sender.self));
+    T_TRUE(is_paused(box));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_frame_for_an_earlier_node_at_the_address_is_ignored),
     TEST(test_a_frame_that_comes_late_is_ignored),
     TEST(test_the_first_words_after_a_silence_are_ignored),
 };

@@ -87,7 +87,7 @@ messages_equal(const OrrMessage *a, const OrrMessage *b)
     if (a->type != b->type || !orr_id_equal(&a->cluster, &b->cluster) ||
         !orr_id_equal(&a->sender, &b->sender) || a->incarnation != b->incarnation ||
         a->sequence != b->sequence || a->reads_fields != b->reads_fields ||
-        a->as_of_ns != b->as_of_ns) {
+        a->as_of_ns != b->as_of_ns || a->addressee != b->addressee) {
         return false;
     }
     switch (orr_message_body(a->type)) {
