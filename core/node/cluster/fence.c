@@ -256,7 +256,8 @@ static bool
 has_heard_or_waited(const OrrNode *node, OrrTime now_ns)
 {
     bool is_alone = orr_node_is_alone(node);
-    bool lacks_others = is_alone && orr_node_is_part_of_more(node);
+    bool lacks_others =
+        is_alone && !node->restored.has_known_members && orr_node_is_part_of_more(node);
 
     return (node->meets.count == 0 && is_alone && !lacks_others) ||
            (orr_detector_synced(node->detector) && mates_have_spoken(node)) ||

@@ -119,12 +119,13 @@ do_most_other_voters_confirm(const OrrNode *node)
     return 2 * confirming > others;
 }
 
-/* The copy may be older than all other members, which the seeds then name. */
+/* The copy may be older than all other members, which the seeds then name. That is not so for a
+ * node that is alone because an operator has forgotten the others. */
 static bool
 have_all_answered(const OrrNode *node)
 {
     return orr_restored_awaited(node) == NULL &&
-           !(orr_node_is_alone(node) &&
+           !(orr_node_is_alone(node) && !node->restored.has_known_members &&
              (orr_node_is_part_of_more(node) || orr_node_has_other_seeds(node)));
 }
 
@@ -251,6 +252,7 @@ void
 orr_restored_keep_house(OrrNode *node, OrrEffects *out)
 {
     if (orr_restored_is_waiting(node)) {
+        node->restored.has_known_members |= !orr_node_is_alone(node);
         ask_members(node, out);
         name_silent_member(node, out);
     } else if (node->context.restore_stage == ORR_RESTORE_CATCHES_UP && has_caught_up(node)) {

@@ -186,11 +186,13 @@ forget(OrrCommandContext *context, OrrMember *member)
     }
 }
 
-/* A cluster of one shard has no other node that could forget its primary. */
+/* A cluster of one shard has no other node that could forget its primary. A restored node asks
+ * the operator to forget the silent member for which it waits. */
 static bool
 is_needed_primary(const OrrNode *node, const OrrMember *member)
 {
     return member->shard == orr_node_self(node)->shard && orr_member_is_primary(member) &&
+           !(orr_restored_is_waiting(node) && !orr_member_answers(member)) &&
            !(node->coordinator->is_held_up_by != NULL &&
              node->coordinator->is_held_up_by(node, member));
 }
