@@ -129,8 +129,10 @@ orr_cluster_replicate(OrrCommandContext *context)
 static bool
 has_yet_to_join(const OrrNode *node)
 {
+    bool expects_others = node->config.seed_count > 0 || node->config.role == ORR_ROLE_REPLICA;
+
     return orr_node_awaits_seeds(node) ||
-           (node->config.seed_count > 0 && orr_node_self(node)->shard->slot_count == 0 &&
+           (expects_others && orr_node_self(node)->shard->slot_count == 0 &&
             orr_node_knows_only_spares(node));
 }
 
@@ -209,8 +211,10 @@ orr_cluster_failover(OrrCommandContext *context)
     } else if (takes_over) {
         orr_cluster_change(context, &takeover);
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
-        orr_reply_error(context->reply, "ERR This node has not joined its cluster yet, and "
-                                        "does not know the voters. Wait until a seed answers");
+        orr_reply_error(
+            context->reply,
+            "ERR This node has not joined its cluster yet, and "
+            "does not know the voters. Wait until a seed answers, or use CLUSTER MEET");
     } else if (wish == ORR_FAILOVER_FORCE && differing != NULL &&
                !orr_member_answers(differing)) {
         orr_reply_error(context->reply,
