@@ -122,7 +122,8 @@ strings. With _spread-commands: refuse_ they are refused.
 These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. If a
 shard fails or refuses (OOM, NOREPLICAS), the client gets its error, the other shards may have run the command, and it can be repeated. Each part of
 the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without them. While a slot has lost its owner, as after
-*CLUSTER DELSLOTS*, they are refused.
+*CLUSTER DELSLOTS*, they are refused. If a renewal or *PERSIST* reaches one shard before the old deadline and another after it, the
+client gets an IOERR: the fields of the second have expired, if it had any. A shard of 0.3.0 or earlier does not report that.
 
 Other differences from an ordinary hash:
 

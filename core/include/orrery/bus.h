@@ -528,6 +528,11 @@ typedef struct OrrMove {
     uint8_t flags;
     uint8_t verdict;
     OrrBytes body;
+    /* FORWARDED has these optional fields after a change of an expiry. The first is the
+     * deadline that the sender has postponed or removed. The second is the time by the cluster
+     * clock at which the sender had no fields of the hash. */
+    int64_t postponed_ms;
+    int64_t absent_ms;
 } OrrMove;
 
 typedef struct OrrMessage {

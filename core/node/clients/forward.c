@@ -563,7 +563,9 @@ finish(OrrNode *node, OrrForward *forward)
     orr_reply_set_protocol(node->reply, forward->protocol);
     if (forward->then == NULL) {
         note_writes(node, forward);
-        merge(forward, node->reply);
+        if (!orr_expiry_was_late(forward, node->reply)) {
+            merge(forward, node->reply);
+        }
     } else if (!orr_whole_is_refused(forward, node->reply)) {
         orr_whole_go_on(node, forward);
         return false;

@@ -85,7 +85,9 @@ typedef struct OrrForwardPart {
     uint64_t slots; /* a digest of the slots of the node that has answered; or 0 */
     uint32_t owned; /* That node knows an owner for this many slots. */
     bool has_moved; /* a part of the key has come to that node or left it, during this round */
-    bool is_repeated; /* a later part asks the same */
+    bool is_repeated;     /* a later part asks the same */
+    int64_t postponed_ms; /* These two are from the answer; see OrrMove. */
+    int64_t absent_ms;
 } OrrForwardPart;
 
 typedef struct OrrAsked OrrAsked;
@@ -217,6 +219,16 @@ void orr_expiry_make_absolute(const OrrNode *node, const OrrCommand *command, Or
                               char *number);
 /* The flags for the head of the answer to a command on the whole key. */
 uint8_t orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key);
+/* Returns the earliest deadline of this node's fields of the hash: 0 if it has none, and
+ * INT64_MAX if they do not expire. Returns -1 if the command changes no expiry. */
+int64_t orr_expiry_deadline(const OrrNode *node, const OrrPipelined *item);
+/* Fills in the head of the answer to a command, before which that deadline was `old_ms`. */
+void orr_expiry_tell_change(const OrrNode *node, const OrrPipelined *item, int64_t old_ms,
+                            OrrMove *answer);
+/* True, with an error in `reply`, if one shard has renewed the hash in time and another has
+ * not.
+ */
+bool orr_expiry_was_late(const OrrForward *forward, OrrReply *reply);
 /* All parts are answered. True if the command now goes to other members of the shards, too. */
 bool orr_expiry_tell_members(const OrrNode *node, OrrForward *forward);
 /* The members have answered. Those that are out of reach count only for a write to a hash that

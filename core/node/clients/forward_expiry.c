@@ -331,6 +331,72 @@ has_expiring_part(const OrrNode *node, OrrBytes key)
     return false;
 }
 
+static bool
+changes_expiry(const OrrCommand *command)
+{
+    return (command->flags & ORR_COMMAND_WRITE) != 0 &&
+           (strstr(command->name, "expire") != NULL || strcmp(command->name, "persist") == 0);
+}
+
+int64_t
+orr_expiry_deadline(const OrrNode *node, const OrrPipelined *item)
+{
+    OrrBytes key = item->args[1];
+    int64_t earliest_ms = 0;
+    OrrValue part;
+
+    if (!changes_expiry(item->command)) {
+        return -1;
+    }
+    for (uint32_t slot = orr_whole_next(node, key, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_whole_next(node, key, slot + 1)) {
+        if (orr_keyspace_get(node->keyspace, (uint16_t)slot, key, ORR_ANY_TIME, &part) ==
+                ORR_OK &&
+            part.type == ORR_KEY_HASH) {
+            int64_t own_ms = part.expire_ms == ORR_EXPIRE_NEVER ? INT64_MAX : part.expire_ms;
+
+            earliest_ms = earliest_ms == 0 ? own_ms : MIN(earliest_ms, own_ms);
+        }
+    }
+    return earliest_ms;
+}
+
+void
+orr_expiry_tell_change(const OrrNode *node, const OrrPipelined *item, int64_t old_ms,
+                       OrrMove *answer)
+{
+    if (old_ms == 0) {
+        answer->absent_ms = node->context.cluster_ms;
+    } else if (old_ms > 0 && old_ms < INT64_MAX && orr_expiry_deadline(node, item) > old_ms) {
+        answer->postponed_ms = old_ms;
+    }
+}
+
+/* Under lww it is enough that the first member of each shard was in time. */
+bool
+orr_expiry_was_late(const OrrForward *forward, OrrReply *reply)
+{
+    int64_t deadline_ms = INT64_MAX;
+    int64_t absent_ms = 0;
+
+    for (guint i = 0; i < forward->parts->len; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (part->postponed_ms > 0) {
+            deadline_ms = MIN(deadline_ms, part->postponed_ms);
+        }
+        if (orr_id_is_none(&part->member)) {
+            absent_ms = MAX(absent_ms, part->absent_ms);
+        }
+    }
+    if (absent_ms >= deadline_ms) {
+        orr_reply_error(reply, "IOERR a shard got the command after the old deadline, so its "
+                               "fields may have expired (hash-slot-by: field). The others have "
+                               "the new expiry: write the hash again, or delete it");
+    }
+    return absent_ms >= deadline_ms;
+}
+
 uint8_t
 orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key)
 {
@@ -344,8 +410,7 @@ orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key)
         return ORR_FORWARD_MERGES |
                (has_expiring_part(node, key) ? ORR_FORWARD_HAS_FIELDS : 0u);
     }
-    if ((command->flags & ORR_COMMAND_WRITE) == 0 ||
-        (strstr(command->name, "expire") == NULL && strcmp(command->name, "persist") != 0)) {
+    if (!changes_expiry(command)) {
         return 0;
     }
     return (uint8_t)((has_fields ? ORR_FORWARD_HAS_FIELDS : 0u) |

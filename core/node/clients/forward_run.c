@@ -179,6 +179,8 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
         orr_whole_run(node, guest, item);
         orr_whole_tell_moves(node, item, &head);
     } else {
+        int64_t deadline_ms = orr_expiry_deadline(node, item);
+
         orr_expiry_on_command(node, item->command, item->args[1]);
         head.flags = orr_expiry_flags(node, item->command, item->args[1]);
         if ((flags & ORR_FORWARD_FOR_WRITE) != 0 && node->era.kind->commands != NULL &&
@@ -191,6 +193,7 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
         } else {
             run_all(node, guest, item, (flags & ORR_FORWARD_ONLY_FIELDS) != 0, answer);
         }
+        orr_expiry_tell_change(node, item, deadline_ms, &head);
         orr_whole_tell_moves(node, item, &head);
     }
     take_reply(node, answer);
@@ -229,11 +232,16 @@ orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrE
     }
     list = orr_node_promised(node, NULL, 0, out);
     piece.number = move->number;
+    piece.epoch = orr_node_self(node)->shard->epoch;
     do {
+        OrrMessage message = {.type = ORR_MESSAGE_FORWARDED,
+                              .reads_fields = orr_member_can(peer, ORR_CAN_READ_FIELDS)};
+
         piece.body =
             orr_bytes(answer->data + at, MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE));
         at += piece.body.size;
         piece.flags |= at == answer->len ? ORR_FORWARD_LAST : 0;
-        orr_move_send(node, &peer->address, ORR_MESSAGE_FORWARDED, &piece, list);
+        message.move = piece;
+        orr_sender_send(&node->sender, list, &peer->address, &message);
     } while (at < answer->len);
 }

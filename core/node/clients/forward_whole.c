@@ -133,6 +133,8 @@ orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrForwardP
     part->has_moved = answer->index != 0 &&
                       answer->index - 1 <= (uint64_t)(node->now.mono_ns - forward->round_at);
     part->flags = answer->flags;
+    part->postponed_ms = answer->postponed_ms;
+    part->absent_ms = answer->absent_ms;
 }
 
 static void

@@ -152,7 +152,7 @@ test_a_late_field_is_no_proof_of_a_persist(void)
             orr_lww_set_full(rig.members[at].lww, false);
         }
         rig_cut(&rig, 1, false);
-        rig_run(&rig, run * 50 * MS);
+        rig_run(&rig, run * (50 * MS));
         rig_stop(&rig, 0);
         rig_start(&rig, 0);
         rig_run(&rig, 35 * S);

@@ -78,7 +78,50 @@ test_a_past_deadline_takes_no_later_field(void)
     box_free(box);
 }
 
+/* Node 1 runs the command after its pause. The hash has a second left when that begins. */
+static const char *
+ask_during_pause(Box *box, const char *command, OrrTime pause_ns)
+{
+    T_STR_EQ(box_ask(box, 0, "HSET h {b}1 1 {a}2 2"), ":2\r\n");
+    T_STR_EQ(box_ask(box, 0, "PEXPIRE h 1000"), ":1\r\n");
+    box->nodes[1].paused = true;
+    T_STR_EQ(box_command(box, 0, command), "");
+    box_run(box, pause_ns);
+    box_resume(box, 1);
+    box_run(box, 100 * ORR_NS_PER_MS);
+    return box->reply->str;
+}
+
+static void
+test_a_renewal_that_is_late_for_one_shard_fails(void)
+{
+    static const struct {
+        const char *command;
+        OrrTime pause_ms;
+        const char *reply;
+        const char *fields;
+    } CASES[] = {
+        {"PERSIST h", 1500, "-IOERR a shard got the command after", ":1\r\n"},
+        {"EXPIRE h 60", 1500, "-IOERR a shard got the command after", ":1\r\n"},
+        {"PERSIST h", 500, ":1\r\n", ":2\r\n"},
+        {"PEXPIRE h 200", 1500, ":1\r\n", ":0\r\n"},
+        {"EXPIRE h 60 NX", 1500, ":0\r\n", ":0\r\n"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(CASES); i++) {
+        Box *box = boot_two_shards();
+        const char *reply =
+            ask_during_pause(box, CASES[i].command, CASES[i].pause_ms * ORR_NS_PER_MS);
+
+        T_TRUE(g_str_has_prefix(reply, CASES[i].reply));
+        box_run(box, ORR_NS_PER_S);
+        T_STR_EQ(box_ask(box, 0, "HLEN h"), CASES[i].fields);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_renewal_that_is_late_for_one_shard_fails),
     TEST(test_a_past_deadline_takes_no_later_field),
     TEST(test_copy_revives_no_expired_field),
     TEST(test_the_first_fields_of_a_shard_get_the_expiry),
