@@ -343,7 +343,7 @@ orr_founding_wait_reason(const OrrNode *node)
 
         orr_address_format_ip(seed, name);
         return g_strdup_printf("%s, and %s port %u is no member that answers: start it, forget "
-                               "it, or correct `seeds`",
+                               "it, or correct `seeds`. After CLUSTER RESET, use CLUSTER MEET",
                                reason, name, seed->port);
     }
     if (obstacle == ORR_FOUNDING_MEMBER_SILENT || obstacle == ORR_FOUNDING_MEMBER_UNWILLING) {
