@@ -95,8 +95,8 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
 }
 
 /* True if the writer of `next` is a member that has not confirmed an operation. That may be
- * stable all the same, since the member was absent. After a restart only its heartbeat tells.
- */
+ * stable all the same, since the member was absent. After a restart its heartbeat tells that. A
+ * fetch can come earlier, and then the stored list of current peers decides. */
 static bool
 has_missed(const OrrLww *self, const OrrStamp *next, const OrrStamp *operation)
 {
@@ -105,9 +105,11 @@ has_missed(const OrrLww *self, const OrrStamp *next, const OrrStamp *operation)
     if (writer == NULL) {
         return false;
     }
-    return writer->confirmed_ms != 0 || writer->was_absent
-               ? !orr_marks_have(writer->confirmed, operation)
-               : writer->incarnation != 0 && !orr_marks_have(writer->seen, operation);
+    if (writer->confirmed_ms != 0 || writer->was_absent) {
+        return !orr_marks_have(writer->confirmed, operation);
+    }
+    return writer->incarnation != 0 ? !orr_marks_have(writer->seen, operation)
+                                    : lww_was_stale_at_start(self, writer);
 }
 
 /* True if `dead` is a delete or an expired value that all members have had, and `next` began
