@@ -49,8 +49,9 @@ typedef struct OrrOwed OrrOwed;                   /* client_owed.c */
 
 /* The last write of a connection, for WAIT. */
 typedef struct OrrLastWrite {
-    uint64_t offset; /* in its shard's stream; 0: there is none */
-    uint64_t since;  /* OrrShard.since at that time */
+    uint64_t offset;     /* in its shard's stream; 0: there is none */
+    uint64_t since;      /* OrrShard.since at that time */
+    uint64_t admissions; /* The node had been readmitted or reset this often. */
     OrrId shard;
     bool merges;     /* The shard ran lww. */
     bool is_settled; /* WAIT has confirmed a copy of it, or has reported a failover. */

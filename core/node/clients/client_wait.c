@@ -36,8 +36,14 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
 
 /* WAIT */
 
+static uint64_t
+admissions_of(const OrrNode *node)
+{
+    return orr_node_self(node)->incarnation / ORR_ADMIT_STEP;
+}
+
 /* The offsets of a new primary, or of another shard, count other writes. Under lww each member
- * counts its own. */
+ * counts its own, but the slot may have moved without them while the member was forgotten. */
 static bool
 has_failed_over(const OrrNode *node, const OrrClient *client)
 {
@@ -46,6 +52,7 @@ has_failed_over(const OrrNode *node, const OrrClient *client)
 
     return last->offset != 0 &&
            (last->follows_failover || !orr_id_equal(&last->shard, &shard->id) ||
+            last->admissions != admissions_of(node) ||
             (last->since != shard->since && !(last->merges && node->era.kind->merges)));
 }
 
@@ -56,6 +63,7 @@ orr_client_note_write(const OrrNode *node, OrrClient *client)
 
     client->written = (OrrLastWrite){.offset = orr_copies_position(node),
                                      .since = shard->since,
+                                     .admissions = admissions_of(node),
                                      .shard = shard->id,
                                      .merges = node->era.kind->merges,
                                      .follows_failover = !client->written.is_settled &&

@@ -71,9 +71,14 @@ good_copies(const OrrNode *node)
 {
     const OrrSettings *settings = &node->config.settings;
 
-    return orr_replication_good_replicas(node->replication, node->now,
-                                         orr_imitates(settings) ? ORR_LIKE_REPLICA_LAG
-                                                                : settings->node_timeout_ns);
+    if (orr_imitates(settings)) {
+        return orr_replication_good_replicas(node->replication, node->now,
+                                             ORR_LIKE_REPLICA_LAG);
+    }
+    /* A replica behind a one-way cut is still heard, but it answers no probe. */
+    return MIN(
+        orr_replication_good_replicas(node->replication, node->now, settings->node_timeout_ns),
+        holders(node, 0).copies);
 }
 
 static OrrKeyspace *

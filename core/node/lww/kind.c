@@ -53,6 +53,14 @@ is_connected(const OrrNode *node, const OrrLwwPeerView *peer)
     return peer->heard_ns != ORR_NEVER && node->now.mono_ns - peer->heard_ns <= patience_ns;
 }
 
+static bool
+holds(const OrrNode *node, const OrrLwwPeerView *peer, uint64_t position)
+{
+    return is_connected(node, peer) && !peer->away_too_long && peer->acked >= position &&
+           (position == 0 || !orr_lww_is_unstored(node->lww.machine, &peer->id)) &&
+           !orr_node_lww_is_replaced(node, &peer->id);
+}
+
 /* Only moves of slots ask for the disk and for whole sets, and in this era moves.c does that.
  * So the answer errs on the safe side: a set counts only if it is empty. */
 static OrrHolders
@@ -63,10 +71,7 @@ holders(const OrrNode *node, uint64_t position)
     OrrLwwPeerView peer;
 
     for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
-        found.copies += is_connected(node, &peer) && !peer.away_too_long &&
-                        peer.acked >= position &&
-                        (position == 0 || !orr_lww_is_unstored(node->lww.machine, &peer.id)) &&
-                        !orr_node_lww_is_replaced(node, &peer.id);
+        found.copies += holds(node, &peer, position);
     }
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
@@ -82,10 +87,19 @@ ask_acks(OrrNode *node, OrrEffects *out)
     orr_lww_ask_acks(node->lww.machine, orr_node_lww_now(node));
 }
 
+/* A member that sends and answers no probe is behind a one-way cut, and gets no writes. */
 static uint32_t
 good_copies(const OrrNode *node)
 {
-    return holders(node, 0).copies;
+    OrrLwwPeerView peer;
+    uint32_t count = 0;
+
+    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
+        const OrrMember *member = orr_members_find(node->context.members, &peer.id);
+
+        count += holds(node, &peer, 0) && member != NULL && orr_member_answers(member);
+    }
+    return count;
 }
 
 static void

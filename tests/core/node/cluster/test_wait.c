@@ -154,7 +154,65 @@ test_a_replica_that_was_reset_does_not_count(void)
     box_free(box);
 }
 
+/* The slot may have moved while the member was out, and its write is then dropped. */
+static void
+test_a_readmitted_member_confirms_no_earlier_write(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_LWW);
+    char forget[64] = "CLUSTER FORGET ";
+    char meet[100];
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+    uint64_t client;
+
+    start_six(box);
+    isolate(box, 3);
+    T_STR_EQ(box_command(box, 3, "SET b alone"), "+OK\r\n");
+    client = box->next_client;
+    box_run(box, 3 * N);
+    orr_id_format(&box->nodes[3].config.id, forget + strlen(forget));
+    T_STR_EQ(box_ask(box, 0, forget), "+OK\r\n");
+    box_heal(box);
+    box_run(box, 2 * N);
+    orr_address_format_ip(&box->nodes[3].address, ip);
+    g_snprintf(meet, sizeof meet, "CLUSTER MEET %s %u %u", ip, box->nodes[3].address.port,
+               box->nodes[3].address.bus_port);
+    T_STR_EQ(box_ask(box, 0, meet), "+OK\r\n");
+    box_run(box, 5 * N);
+
+    T_TRUE(g_str_has_prefix(send_more(box, 3, client, "WAIT 1 10"), "-UNBLOCKED"));
+    T_STR_EQ(send_more(box, 3, client, "SET b again\r\nWAIT 1 0"), "+OK\r\n:1\r\n");
+    box_free(box);
+}
+
+/* The primary still hears its replica, which gets nothing. */
+static void
+test_a_replica_behind_a_one_way_cut_permits_no_writes(void)
+{
+    for (int merges = 0; merges < 2; merges++) {
+        OrrSettings settings = quick_settings();
+        Box *box;
+
+        settings.replication = merges ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC;
+        settings.min_replicas_to_write = 1;
+        box = box_new(3, 1, &settings);
+        start_six(box);
+        box_cut(box, 0, 3, false);
+        box_run(box, 2 * N);
+        for (int i = 0; i < 20; i++) {
+            T_TRUE(g_str_has_prefix(box_ask(box, 0, "SET b 1"), "-NOREPLICAS"));
+            box_run(box, N / 4);
+        }
+        box_heal(box);
+        box_run(box, 3 * N);
+
+        T_STR_EQ(box_ask(box, 0, "SET b 1"), "+OK\r\n");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_readmitted_member_confirms_no_earlier_write),
+    TEST(test_a_replica_behind_a_one_way_cut_permits_no_writes),
     TEST(test_a_replica_that_was_reset_does_not_count),
     TEST(test_a_later_write_hides_no_failover),
     TEST(test_the_change_to_lww_hides_no_failover),
