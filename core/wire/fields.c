@@ -47,12 +47,13 @@ static const Field FIELDS[] = {
     FIELD(39, ORR_BODY_PULSE, pulse.log.flags),
     FIELD(41, ORR_BODY_MOVE, move.postponed_ms),
     FIELD(42, ORR_BODY_MOVE, move.absent_ms),
+    FIELD(43, ORR_BODY_MOVE, move.until_ms),
 };
 
 #define FIELD_SIZE_MAX (2u + 8u)                /* no field is an id so far */
 #define BYTE_FIELDS 9u                          /* So many have one byte. */
 #define SHORT_FIELDS 3u                         /* So many of a pulse have two or four bytes. */
-#define PULSE_FIELDS (G_N_ELEMENTS(FIELDS) - 4) /* A pulse has more than any other body. */
+#define PULSE_FIELDS (G_N_ELEMENTS(FIELDS) - 5) /* A pulse has more than any other body. */
 G_STATIC_ASSERT((PULSE_FIELDS * FIELD_SIZE_MAX) - BYTE_FIELDS * 7 - SHORT_FIELDS * 4 + 2 <=
                 ORR_FIELDS_SIZE_MAX);
 

@@ -533,6 +533,8 @@ typedef struct OrrMove {
      * clock at which the sender had no fields of the hash. */
     int64_t postponed_ms;
     int64_t absent_ms;
+    /* FORWARD has this optional field: when the sender gives up, by its cluster clock. */
+    int64_t until_ms;
 } OrrMove;
 
 typedef struct OrrMessage {

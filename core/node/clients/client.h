@@ -210,6 +210,10 @@ bool orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrComma
                        bool asking);
 bool orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking,
                     uint16_t slot);
+/* True if a write to this key of an own slot must wait, because the key or the slot is on its
+ * way. This is for commands whose arguments do not tell their slots. */
+bool orr_route_holds_write(OrrNode *node, const OrrCommand *command, uint16_t slot,
+                           OrrBytes key);
 /* True if data may be written now; otherwise the client is told why not. */
 bool orr_route_may_write(OrrNode *node, uint32_t flags);
 

@@ -263,6 +263,23 @@ waits_for_decision(OrrNode *node, const OrrCommandContext *context, uint16_t num
            !park(node, context, "TRYAGAIN The owner of the slot is being decided");
 }
 
+bool
+orr_route_holds_write(OrrNode *node, const OrrCommand *command, uint16_t slot, OrrBytes key)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+    KeyCount keys = {0};
+
+    if (orr_slot_set_has(&node->slots.added, slot) || orr_node_awaits_heritage(node, &view) ||
+        orr_map_holds(node, (OrrSlotRange){slot, slot})) {
+        return true;
+    }
+    if (!watches_keys(node)) {
+        return false;
+    }
+    count_key(node, command, 0, slot, key, &keys);
+    return keys.under_way > 0 || orr_node_is_unchecked(node, slot);
+}
+
 /* The slot is this shard's, and this node is its primary. */
 static bool
 may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotView *slot,

@@ -451,7 +451,11 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
         part->to = owner->address;
     }
     part->number = move.number = orr_move_next_number(node);
-    orr_move_send(node, &part->to, ORR_MESSAGE_FORWARD, &move, out);
+    if (forward->writes && !node->context.clock_is_new) {
+        move.until_ms =
+            node->context.cluster_ms + (forward->until - node->now.mono_ns) / ORR_NS_PER_MS;
+    }
+    orr_forward_send(node, &part->to, ORR_MESSAGE_FORWARD, &move, out);
 }
 
 /* Answers */

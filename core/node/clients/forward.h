@@ -154,6 +154,9 @@ void orr_forward_free(gpointer forward);
 /* forward_run.c: at the other end */
 void orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move,
                             OrrEffects *out);
+/* Sends a request or a piece of an answer, with the fields that `to` can read. */
+void orr_forward_send(OrrNode *node, const OrrAddress *to, OrrMessageType type,
+                      const OrrMove *move, OrrEffects *out);
 /* Runs the words of a FORWARD here; the answer is appended to `answer`. Returns its head. */
 OrrMove orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer);
 /* The other node repeats a command that gets this error. No statistic counts it. */
@@ -172,6 +175,8 @@ void orr_whole_go_on(const OrrNode *node, OrrForward *forward);
 void orr_whole_run(OrrNode *node, struct OrrClient *guest, const OrrPipelined *item);
 /* True if the slot is of this node's part. */
 bool orr_whole_owns(const OrrCommandContext *context, uint16_t slot);
+/* True if this node's part must wait before it writes the key into that slot. */
+bool orr_whole_must_wait(const OrrCommandContext *context, uint16_t slot, OrrBytes key);
 /* The first slot at or after `from` in which this node has, and serves, an object of the key: a
  * string, or fields; those, too, that have come already of a slot that it imports. Behind the
  * last: ORR_SLOT_COUNT. */
@@ -211,6 +216,8 @@ bool orr_expiry_is_open(const OrrNode *node, const OrrRecord *record);
 void orr_expiry_note_first(OrrNode *node, const OrrRecord *record);
 /* It has been written: they are asked. */
 void orr_expiry_ask(OrrNode *node, const OrrRecord *record);
+/* True while this node waits for the answer to that question. */
+bool orr_expiry_is_asked(const OrrNode *node, OrrBytes key);
 /* A command on the whole hash runs here, so an answer that is under way may be out of date. */
 void orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key);
 /* Turns the words of EXPIRE and its variants into those of PEXPIREAT, so that all nodes get the

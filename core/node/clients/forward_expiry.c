@@ -173,6 +173,28 @@ orr_expiry_ask(OrrNode *node, const OrrRecord *record)
     begin_some(node);
 }
 
+bool
+orr_expiry_is_asked(const OrrNode *node, OrrBytes key)
+{
+    if (node->forward.expiries == NULL) {
+        return false;
+    }
+    for (guint i = 0; i < node->forward.list->len; i++) {
+        const OrrAsked *asked = ((OrrForward *)g_ptr_array_index(node->forward.list, i))->asked;
+
+        if (asked != NULL && orr_bytes_equal(key_of(asked), key)) {
+            return true;
+        }
+    }
+    for (const GList *link = node->forward.expiries->waiting.head; link != NULL;
+         link = link->next) {
+        if (orr_bytes_equal(key_of(link->data), key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key)
 {

@@ -217,14 +217,44 @@ orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer)
 }
 
 void
+orr_forward_send(OrrNode *node, const OrrAddress *to, OrrMessageType type, const OrrMove *move,
+                 OrrEffects *out)
+{
+    OrrMessage message = {.type = type, .move = *move};
+
+    if (move->postponed_ms != 0 || move->absent_ms != 0 || move->until_ms != 0) {
+        const OrrMember *member = orr_members_find_address(node->context.members, to);
+
+        message.reads_fields = member != NULL && orr_member_can(member, ORR_CAN_READ_FIELDS);
+    }
+    message.move.epoch = orr_node_self(node)->shard->epoch;
+    orr_sender_send(&node->sender, out, to, &message);
+}
+
+/* The client has had an error for this write, and may have written again since. */
+static bool
+is_given_up(const OrrNode *node, const OrrMember *peer, const OrrMove *request)
+{
+    return request->until_ms != 0 && !node->context.clock_is_new && !peer->clock_is_new &&
+           node->context.cluster_ms + peer->clock_ahead_ms > request->until_ms;
+}
+
+void
 orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     g_autoptr(GByteArray) answer = g_byte_array_new();
     guint count = node->forward.list->len;
-    OrrMove piece = orr_forward_run(node, move, answer);
+    OrrMove piece = {0};
     OrrEffects *list;
     size_t at = 0;
 
+    if (is_given_up(node, peer, move)) {
+        orr_reply_clear(node->reply);
+        orr_reply_error(node->reply, "TRYAGAIN the request has come too late");
+        take_reply(node, answer);
+    } else {
+        piece = orr_forward_run(node, move, answer);
+    }
     /* A question for the expiry leaves first: the client's next command may delete the only
      * field that has it. */
     if (node->forward.list->len > count) {
@@ -232,16 +262,11 @@ orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrE
     }
     list = orr_node_promised(node, NULL, 0, out);
     piece.number = move->number;
-    piece.epoch = orr_node_self(node)->shard->epoch;
     do {
-        OrrMessage message = {.type = ORR_MESSAGE_FORWARDED,
-                              .reads_fields = orr_member_can(peer, ORR_CAN_READ_FIELDS)};
-
         piece.body =
             orr_bytes(answer->data + at, MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE));
         at += piece.body.size;
         piece.flags |= at == answer->len ? ORR_FORWARD_LAST : 0;
-        message.move = piece;
-        orr_sender_send(&node->sender, list, &peer->address, &message);
+        orr_forward_send(node, &peer->address, ORR_MESSAGE_FORWARDED, &piece, list);
     } while (at < answer->len);
 }

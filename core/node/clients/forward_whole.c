@@ -284,6 +284,13 @@ orr_whole_owns(const OrrCommandContext *context, uint16_t slot)
     return orr_node_owns(node, slot);
 }
 
+bool
+orr_whole_must_wait(const OrrCommandContext *context, uint16_t slot, OrrBytes key)
+{
+    return context->part && orr_whole_owns(context, slot) &&
+           orr_route_holds_write(orr_command_node(context), context->command, slot, key);
+}
+
 /* The first slot at or after `from` where an object of the key is in memory, served or not. */
 static uint32_t
 next_object(const OrrNode *node, OrrBytes key, uint32_t from)
@@ -338,6 +345,10 @@ orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item)
     bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
     bool moves = orr_node_moves_keys(node) || node->moves->called_off.count > 0;
 
+    /* A copy would keep no expiry for the fields that have yet to learn theirs. */
+    if (strcmp(item->command->name, "copy") == 0 && orr_expiry_is_asked(node, item->args[1])) {
+        return true;
+    }
     if (orr_ranges_hold_any(node) >= (writes ? ORR_HOLD_SLOW : ORR_HOLD_ALL)) {
         return true;
     }

@@ -109,7 +109,8 @@ typedef struct Restore {
     bool absolute;
     int64_t idle_s; /* since it was used; -1: not said */
     int64_t frequency;
-    bool fits; /* all strings are small enough */
+    bool must_wait; /* A slot into which this node would write is changing its owner. */
+    bool fits;      /* all strings are small enough */
     bool fields_expire;
     size_t largest; /* bytes of the string, or of the largest field with its name */
 } Restore;
@@ -183,6 +184,7 @@ measure_string(void *context, OrrBytes value)
 
     wish->fits = wish->fits && value.size <= ORR_VALUE_SIZE_MAX;
     wish->largest = value.size;
+    wish->must_wait = orr_whole_must_wait(wish->context, wish->slot, wish->key);
 }
 
 static void
@@ -190,6 +192,10 @@ measure_field(void *context, OrrBytes name, OrrBytes value, int64_t expire_ms)
 {
     Restore *wish = context;
 
+    wish->must_wait |=
+        wish->context->part &&
+        orr_whole_must_wait(wish->context, orr_field_slot(wish->context, wish->key, name),
+                            wish->key);
     wish->fields_expire |= expire_ms != 0;
     wish->largest = MAX(wish->largest, name.size + value.size);
     wish->fits =
@@ -243,6 +249,11 @@ payload_is_good(OrrCommandContext *context, Restore *wish)
     }
     if (!wish->fits) {
         orr_reply_error(context->reply, ORR_ERROR_TOO_LARGE);
+        return false;
+    }
+    if (wish->must_wait) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN a slot of the key is on its way to another node");
         return false;
     }
     if (context->merges && !orr_sizes_fit(context, wish->key, 0, wish->largest)) {

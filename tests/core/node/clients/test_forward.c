@@ -4,11 +4,12 @@
 #include "check.h"
 
 static Box *
-rig(OrrSpreadCommands spread)
+rig_with(OrrSpreadCommands spread, OrrCoordination coordination)
 {
     OrrSettings settings = orr_settings_default();
     Box *box;
 
+    settings.coordination = coordination;
     settings.node_timeout_ns = 3 * ORR_NS_PER_S;
     settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
     settings.spread_commands = spread;
@@ -19,6 +20,12 @@ rig(OrrSpreadCommands spread)
     T_REQUIRE(box_owner(box, orr_slot_of_key(orr_bytes_of_string("c"))) == 1);
     T_REQUIRE(box_owner(box, orr_slot_of_key(orr_bytes_of_string("a"))) == 2);
     return box;
+}
+
+static Box *
+rig(OrrSpreadCommands spread)
+{
+    return rig_with(spread, ORR_COORDINATION_EPOCH_VOTE);
 }
 
 /* The answer to a command, however late. */
@@ -171,6 +178,68 @@ test_a_spread_hash_is_copied_and_restored(void)
              "-ERR DUMP payload version or checksum are wrong\r\n");
     T_STR_EQ(ask(box, 0, "HLEN {u}2"), ":4\r\n");
     T_STR_EQ(ask(box, 0, "DUMP {u}none"), "$-1\r\n");
+    box_free(box);
+}
+
+static char *
+setslot_of_b(const Box *box, const char *state, size_t about)
+{
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    orr_id_format(&box->nodes[about].config.id, id);
+    return g_strdup_printf("CLUSTER SETSLOT %u %s %s",
+                           orr_slot_of_key(orr_bytes_of_string("b")), state, id);
+}
+
+/* The source has found the slot empty, and has proposed to give it away. The command names no
+ * field, so only its payload tells that it writes there. */
+static void
+test_a_restore_waits_while_a_slot_is_given_away(void)
+{
+    for (OrrTime delay_ns = 0; delay_ns < 8 * ORR_NS_PER_MS; delay_ns += 500 * ORR_NS_PER_US) {
+        Box *box = rig_with(ORR_SPREAD_GATHER, ORR_COORDINATION_RAFT);
+        g_autofree char *importing = setslot_of_b(box, "IMPORTING", 0);
+        g_autofree char *migrating = setslot_of_b(box, "MIGRATING", 1);
+        g_autofree char *ending = setslot_of_b(box, "NODE", 1);
+        g_autofree char *payload = NULL;
+        g_autofree char *restore = NULL;
+
+        T_STR_EQ(ask(box, 0, "HSET h {b} 1 {a} 2"), ":2\r\n");
+        payload = dumped(box, "h");
+        restore = g_strdup_printf("RESTORE h 0 %s REPLACE", payload);
+        T_STR_EQ(ask(box, 0, "DEL h"), ":1\r\n");
+        T_STR_EQ(ask(box, 1, importing), "+OK\r\n");
+        T_STR_EQ(ask(box, 0, migrating), "+OK\r\n");
+        box_run(box, ORR_NS_PER_S);
+        (void)box_command(box, 1, ending);
+        box_run(box, delay_ns);
+        (void)box_command(box, 0, restore);
+        box_run(box, ORR_NS_PER_S);
+
+        T_STR_EQ(ask(box, 2, "HLEN h"), ":2\r\n");
+        box_free(box);
+    }
+}
+
+/* The owner finds the first write in its socket when its pause ends. */
+static void
+test_a_write_does_not_run_after_its_timeout(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    box = box_new(2, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 10 * ORR_NS_PER_S);
+    T_STR_EQ(ask(box, 0, "HSET h {a} first"), ":1\r\n");
+    box->nodes[1].paused = true;
+    T_TRUE(g_str_has_prefix(ask(box, 0, "HSET h {a} late"), "-IOERR"));
+    box_run(box, 100 * ORR_NS_PER_MS);
+    box_resume(box, 1);
+    box_run(box, ORR_NS_PER_S);
+
+    T_STR_EQ(ask(box, 0, "HGET h {a}"), "$5\r\nfirst\r\n");
     box_free(box);
 }
 
@@ -569,6 +638,8 @@ static const Test tests[] = {
     TEST(test_a_command_meets_a_question_that_ends),
     TEST(test_large_fields_are_forwarded_or_refused),
     TEST(test_a_spread_hash_is_copied_and_restored),
+    TEST(test_a_restore_waits_while_a_slot_is_given_away),
+    TEST(test_a_write_does_not_run_after_its_timeout),
     TEST(test_strings_are_copied_beside_spread_hashes),
 };
 

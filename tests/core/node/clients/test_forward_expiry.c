@@ -120,7 +120,42 @@ test_a_renewal_that_is_late_for_one_shard_fails(void)
     }
 }
 
+static bool
+drop_first_question(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    bool *has_dropped = box->context;
+
+    (void)to;
+    if (from != 0 || message->type != ORR_MESSAGE_FORWARD || *has_dropped) {
+        return true;
+    }
+    *has_dropped = true;
+    return false;
+}
+
+/* Node 0 has its first field, and must ask a second time for the expiry. */
+static void
+test_a_copy_waits_for_the_expiry_of_a_first_field(void)
+{
+    Box *box = boot_two_shards();
+    bool has_dropped = false;
+
+    T_STR_EQ(box_ask(box, 1, "HSET {k}from {a}1 1"), ":1\r\n");
+    T_STR_EQ(box_ask(box, 1, "EXPIRE {k}from 10"), ":1\r\n");
+    box->context = &has_dropped;
+    box->on_frame = drop_first_question;
+    T_STR_EQ(box_ask(box, 0, "HSET {k}from {b}1 1"), ":1\r\n");
+    box_run(box, ORR_NS_PER_S);
+    T_STR_EQ(box_ask(box, 0, "COPY {k}from {k}to"), ":1\r\n");
+    box_run(box, 10 * ORR_NS_PER_S);
+
+    T_TRUE(has_dropped);
+    T_STR_EQ(box_ask(box, 0, "HLEN {k}to"), ":0\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_copy_waits_for_the_expiry_of_a_first_field),
     TEST(test_a_renewal_that_is_late_for_one_shard_fails),
     TEST(test_a_past_deadline_takes_no_later_field),
     TEST(test_copy_revives_no_expired_field),
