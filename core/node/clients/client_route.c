@@ -505,7 +505,7 @@ route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSl
                (context->command->flags & ORR_COMMAND_LISTS_KEYS) == 0 ||
                park(node, context, "LOADING This node waits for the data of its shard");
     case ORR_SLOT_CROSS:
-        orr_reply_error(node->reply, "CROSSSLOT Keys in request don't hash to the same slot");
+        orr_reply_error(node->reply, ORR_ERROR_CROSSSLOT);
         return false;
     case ORR_SLOT_SPREAD:
         orr_reply_error(node->reply, ORR_ERROR_SPREAD "name the fields");

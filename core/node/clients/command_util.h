@@ -10,6 +10,8 @@
 #define ORR_ERROR_NOT_INTEGER "ERR value is not an integer or out of range"
 #define ORR_ERROR_NOT_FLOAT "ERR value is not a valid float"
 #define ORR_ERROR_OVERFLOW "ERR increment or decrement would overflow"
+#define ORR_ERROR_SLOT_MOVES "TRYAGAIN a slot of the key is on its way to another node"
+#define ORR_ERROR_CROSSSLOT "CROSSSLOT Keys in request don't hash to the same slot"
 #define ORR_ERROR_NO_KEY "ERR no such key"
 #define ORR_ERROR_REPLICA "READONLY You can't write against a read only replica."
 #define ORR_ERROR_SPREAD                                                                       \

@@ -113,7 +113,7 @@ typedef struct OrrForward {
 } OrrForward;
 
 /* COPY, RESTORE and RENAME first ask in these groups whether their keys exist. */
-enum { ORR_PARTS_OF_SOURCE = 1, ORR_PARTS_OF_TARGET = 2 };
+enum { ORR_PARTS_OF_TYPE = 0, ORR_PARTS_OF_SOURCE = 1, ORR_PARTS_OF_TARGET = 2 };
 
 /* True while the parts only read, and a write will follow from their answers. */
 static inline bool

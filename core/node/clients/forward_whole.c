@@ -42,6 +42,15 @@ says_replace(const OrrCommandContext *context, size_t from)
     return false;
 }
 
+static bool
+have_one_owner(const OrrNode *node, OrrBytes first, OrrBytes second)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, orr_slot_of_key(first));
+
+    return orr_slot_of_key(first) == orr_slot_of_key(second) ||
+           orr_slotmap_owns(node->context.slotmap, orr_slot_of_key(second), &view.shard);
+}
+
 void
 orr_whole_plan(const OrrNode *node, OrrForward *forward, const OrrCommandContext *context)
 {
@@ -53,6 +62,13 @@ orr_whole_plan(const OrrNode *node, OrrForward *forward, const OrrCommandContext
     forward->then = orr_forward_encode(context->args, context->arg_count);
     forward->command = context->command;
     forward->slot = context->slot;
+    /* A string lives in the slot of its name, so its node cannot copy it to another shard. */
+    if (copies && !renames(context->command) &&
+        !have_one_owner(node, context->args[1], context->args[2])) {
+        OrrBytes type[2] = {orr_bytes_of_string("TYPE"), context->args[1]};
+
+        orr_forward_add_shards(node, forward, type, 2, ORR_PARTS_OF_TYPE);
+    }
     if (copies) {
         orr_forward_add_shards(node, forward, question, 2, ORR_PARTS_OF_SOURCE);
     }
@@ -85,9 +101,15 @@ orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
 
     for (guint i = 0; i < forward->parts->len; i++) {
         const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+        OrrBytes answer = orr_bytes(part->answer->data, part->answer->len);
 
-        if (part->answer->len == 0 || part->answer->data[0] != ':') {
-            orr_reply_raw(reply, orr_bytes(part->answer->data, part->answer->len));
+        if (orr_bytes_equal(answer, orr_bytes_of_string("+string\r\n"))) {
+            orr_reply_error(reply, ORR_ERROR_CROSSSLOT);
+            return true;
+        }
+        if (answer.size == 0 ||
+            answer.data[0] != (part->group == ORR_PARTS_OF_TYPE ? '+' : ':')) {
+            orr_reply_raw(reply, answer);
             return true;
         }
         there[part->group] |= part->answer->data[1] != '0';
@@ -114,9 +136,12 @@ count_owned(const OrrNode *node)
 void
 orr_whole_tell_moves(const OrrNode *node, const OrrPipelined *item, OrrMove *answer)
 {
-    OrrTime moved_at = orr_node_key_moved_at(node, item->args[1]);
+    OrrTime moved_at = 0;
     bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
 
+    for (int i = 1; i <= MAX(item->command->last_key, 1); i++) {
+        moved_at = MAX(moved_at, orr_node_key_moved_at(node, item->args[i]));
+    }
     answer->version =
         orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id) | 1u;
     answer->slot = (uint16_t)(MAX(count_owned(node), 1) - 1);

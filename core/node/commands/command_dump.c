@@ -252,8 +252,7 @@ payload_is_good(OrrCommandContext *context, Restore *wish)
         return false;
     }
     if (wish->must_wait) {
-        orr_reply_error(context->reply,
-                        "TRYAGAIN a slot of the key is on its way to another node");
+        orr_reply_error(context->reply, ORR_ERROR_SLOT_MOVES);
         return false;
     }
     if (context->merges && !orr_sizes_fit(context, wish->key, 0, wish->largest)) {

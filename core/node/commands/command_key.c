@@ -141,6 +141,21 @@ copy_key(OrrCommandContext *context, OrrBytes from, const OrrValue *value, OrrBy
     copy_value(context, from, value, to, orr_slot_of_key(to));
 }
 
+/* Returns false, with an error for the client, unless this node serves the slot of `key`. */
+static bool
+may_write_string(OrrCommandContext *context, OrrBytes key)
+{
+    if (!orr_whole_owns(context, orr_slot_of_key(key))) {
+        orr_reply_error(context->reply, ORR_ERROR_CROSSSLOT);
+        return false;
+    }
+    if (orr_whole_must_wait(context, orr_slot_of_key(key), key)) {
+        orr_reply_error(context->reply, ORR_ERROR_SLOT_MOVES);
+        return false;
+    }
+    return true;
+}
+
 /* A field stays in its slot, whatever the name of its hash. */
 static void
 copy_parts(OrrCommandContext *context, OrrBytes from, OrrBytes to)
@@ -148,11 +163,16 @@ copy_parts(OrrCommandContext *context, OrrBytes from, OrrBytes to)
     const OrrNode *node = orr_command_node(context);
     OrrValue value;
 
-    for (uint32_t slot = orr_whole_next(node, from, 0);
-         slot < ORR_SLOT_COUNT && context->merges;
+    for (uint32_t slot = orr_whole_next(node, from, 0); slot < ORR_SLOT_COUNT;
          slot = orr_whole_next(node, from, slot + 1)) {
-        if (orr_find_in(context, (uint16_t)slot, from, &value) == ORR_OK &&
-            !copy_fits(context, from, &value, to)) {
+        if (orr_find_in(context, (uint16_t)slot, from, &value) != ORR_OK) {
+            continue;
+        }
+        if (value.type == ORR_KEY_STRING && slot != orr_slot_of_key(to) &&
+            !may_write_string(context, to)) {
+            return;
+        }
+        if (context->merges && !copy_fits(context, from, &value, to)) {
             return;
         }
     }

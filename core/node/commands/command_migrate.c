@@ -150,8 +150,7 @@ slots_fit(OrrCommandContext *context, const OrrMigrate *wish)
     }
     for (size_t i = 1; i < wish->key_count; i++) {
         if (orr_slot_of_key(wish->keys[i]) != slot) {
-            orr_reply_error(context->reply,
-                            "CROSSSLOT Keys in request don't hash to the same slot");
+            orr_reply_error(context->reply, ORR_ERROR_CROSSSLOT);
             return false;
         }
     }

@@ -221,6 +221,35 @@ test_a_restore_waits_while_a_slot_is_given_away(void)
     }
 }
 
+/* The old part of the new name leaves the source before COPY runs there, and reaches the target
+ * after COPY has run there. */
+static void
+test_a_copy_replaces_a_part_that_moves(void)
+{
+    for (OrrTime delay_ns = 0; delay_ns < 6 * ORR_NS_PER_MS; delay_ns += 500 * ORR_NS_PER_US) {
+        Box *box = rig(ORR_SPREAD_GATHER);
+        g_autofree char *importing = setslot_of_b(box, "IMPORTING", 0);
+        g_autofree char *migrating = setslot_of_b(box, "MIGRATING", 1);
+        g_autofree char *migrate = NULL;
+        char ip[ORR_ADDRESS_TEXT_SIZE];
+
+        orr_address_format_ip(&box->nodes[1].address, ip);
+        migrate = g_strdup_printf("MIGRATE %s %u to 0 5000", ip, box->nodes[1].address.port);
+        T_STR_EQ(ask(box, 0, "HSET from {a} new"), ":1\r\n");
+        T_STR_EQ(ask(box, 0, "HSET to {b} old"), ":1\r\n");
+        T_STR_EQ(ask(box, 1, importing), "+OK\r\n");
+        T_STR_EQ(ask(box, 0, migrating), "+OK\r\n");
+        box_run(box, ORR_NS_PER_S);
+        (void)box_command(box, 1, "COPY from to REPLACE");
+        box_run(box, delay_ns);
+        (void)box_command(box, 0, migrate);
+        box_run(box, ORR_NS_PER_S);
+
+        T_STR_EQ(ask(box, 2, "HKEYS to"), "*1\r\n$3\r\n{a}\r\n");
+        box_free(box);
+    }
+}
+
 /* The owner finds the first write in its socket when its pause ends. */
 static void
 test_a_write_does_not_run_after_its_timeout(void)
@@ -256,6 +285,14 @@ test_strings_are_copied_beside_spread_hashes(void)
     T_STR_EQ(ask(box, 0, "COPY {b}1 {b}2 REPLACE"), ":1\r\n");
     T_STR_EQ(ask(box, 0, "GET {b}2"), "$1\r\nv\r\n");
     T_STR_EQ(ask(box, 0, "TYPE {b}2"), "+string\r\n");
+    T_STR_EQ(ask(box, 0, "COPY {b}1 {f}near"), ":1\r\n"); /* Node 0 has that slot, too. */
+    T_STR_EQ(ask(box, 0, "GET {f}near"), "$1\r\nv\r\n");
+    T_STR_EQ(ask(box, 2, "SET {a}old kept"), "+OK\r\n");
+    T_TRUE(g_str_has_prefix(ask(box, 0, "COPY {b}1 {a}old REPLACE"), "-CROSSSLOT"));
+    T_STR_EQ(ask(box, 2, "GET {a}old"), "$4\r\nkept\r\n");
+    T_STR_EQ(ask(box, 0, "HSET {b}hash {a} 1 {b} 2"), ":2\r\n");
+    T_STR_EQ(ask(box, 0, "COPY {b}hash {a}old REPLACE"), ":1\r\n");
+    T_STR_EQ(ask(box, 0, "HLEN {a}old"), ":2\r\n");
     payload = dumped(box, "{b}1");
     restore = g_strdup_printf("RESTORE {b}3 0 %s", payload);
     T_STR_EQ(ask(box, 0, restore), "+OK\r\n");
@@ -639,6 +676,7 @@ static const Test tests[] = {
     TEST(test_large_fields_are_forwarded_or_refused),
     TEST(test_a_spread_hash_is_copied_and_restored),
     TEST(test_a_restore_waits_while_a_slot_is_given_away),
+    TEST(test_a_copy_replaces_a_part_that_moves),
     TEST(test_a_write_does_not_run_after_its_timeout),
     TEST(test_strings_are_copied_beside_spread_hashes),
 };
