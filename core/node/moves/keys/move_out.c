@@ -604,18 +604,23 @@ orr_node_migrate_slot(const OrrNode *node, const OrrMigrate *wish)
     /* A server that is no member gets only strings. */
     bool is_spread =
         node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD && wish->target != NULL;
+    uint16_t slot = orr_slot_of_key(wish->keys[0]);
 
     for (guint i = 0; is_spread && i < open->len; i++) {
         const OrrOpenSlot *one = &g_array_index(open, OrrOpenSlot, i);
 
+        if (!orr_id_equal(&one->peer, &wish->target->shard->id)) {
+            continue;
+        }
         for (size_t k = 0; k < wish->key_count; k++) {
-            if (orr_id_equal(&one->peer, &wish->target->shard->id) &&
-                has(node, one->slot, wish->keys[k])) {
+            if (has(node, one->slot, wish->keys[k])) {
                 return one->slot;
             }
         }
+        /* Clients may have deleted the fields that were to move. The rest of the hash stays. */
+        slot = orr_node_owns(node, slot) ? one->slot : slot;
     }
-    return orr_slot_of_key(wish->keys[0]);
+    return slot;
 }
 
 bool

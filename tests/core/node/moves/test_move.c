@@ -500,6 +500,21 @@ test_moved_fields_are_still_their_hash(void)
     box_free(box);
 }
 
+/* The source owns the slot of the name `f`, too, and has a field there. */
+static void
+test_migrate_leaves_the_fields_of_other_slots(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_FIELD, 1);
+
+    T_STR_EQ(ask(box, OTHER, "HSET f {b} 1 {f} 2"), ":2\r\n");
+    open_slot(box);
+    T_STR_EQ(ask(box, OTHER, "HDEL f {b}"), ":1\r\n");
+
+    T_STR_EQ(migrate(box, "f"), "+NOKEY\r\n");
+    T_STR_EQ(ask(box, OTHER, "HLEN f"), ":1\r\n");
+    box_free(box);
+}
+
 /* The idle log of the replica syncs its last mark without an answer. That sync tells nothing.
  */
 static void
@@ -600,6 +615,7 @@ static const Test tests[] = {
     TEST(test_closing_a_slot_loses_nothing),
     TEST(test_imported_keys_stay_in_reach),
     TEST(test_moved_fields_are_still_their_hash),
+    TEST(test_migrate_leaves_the_fields_of_other_slots),
 };
 
 T_MAIN("move", tests)
