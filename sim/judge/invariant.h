@@ -99,6 +99,8 @@ OrrTime sim_invariants_moved_at(const SimInvariants *invariants, uint32_t cluste
                                 uint16_t slot);
 /* Who serves the shard now: the node, or SIM_ROSTER_NONE. */
 uint32_t sim_invariants_server(const SimInvariants *invariants, OrrTime now, uint32_t shard);
+/* True if an operator has sent the node TAKEOVER since it was last demoted. */
+bool sim_invariants_took_over(const SimInvariants *self, uint32_t node);
 /* How often a check failed. */
 uint64_t sim_invariants_violations(const SimInvariants *invariants, SimSentenceKind check);
 

@@ -207,6 +207,12 @@ sim_invariants_trace(SimInvariants *self, OrrTime now, uint32_t node, const OrrT
     }
 }
 
+bool
+sim_invariants_took_over(const SimInvariants *self, uint32_t node)
+{
+    return self->nodes[node].took_over;
+}
+
 static gboolean
 is_after_epoch(gpointer key, gpointer value, gpointer epoch)
 {

@@ -91,7 +91,8 @@ typedef struct SimMark {
     uint32_t other; /* node, or SIM_ROSTER_NONE */
     uint32_t shard; /* or SIM_ROSTER_NONE */
     OrrTime at_ns;
-    bool genuine; /* FAILED: the accused was really out of reach of a majority */
+    bool genuine;     /* FAILED: the accused was really out of reach of a majority */
+    bool is_takeover; /* PROMOTED: an operator has sent TAKEOVER */
 } SimMark;
 
 /* One second of the run. */

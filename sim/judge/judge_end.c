@@ -162,6 +162,31 @@ was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *rea
     return is_back;
 }
 
+/* The deleting node had replaced the reading one by TAKEOVER, of which that one had not heard.
+ */
+static bool
+was_read_from_replaced_primary(const SimWorld *world, const SimCall *deletion,
+                               const SimCall *read)
+{
+    const GArray *marks = world->judge->tally->marks;
+    bool is_replaced = false;
+
+    for (guint i = 0; i < marks->len; i++) {
+        const SimMark *mark = &g_array_index(marks, SimMark, i);
+
+        if (mark->at_ns >= read->invoked_ns ||
+            (mark->kind != ORR_TRACE_PROMOTED && mark->kind != ORR_TRACE_DEMOTED)) {
+            continue;
+        }
+        if (mark->node == read->node) {
+            is_replaced = false;
+        } else if (mark->node == deletion->node && mark->at_ns < deletion->done_ns) {
+            is_replaced = mark->is_takeover;
+        }
+    }
+    return is_replaced;
+}
+
 /* The deleting node lacked the value, which a failover had taken. So it wrote no delete that it
  * could list. A second failover then elected a node that still had the value. */
 static bool
@@ -213,6 +238,7 @@ finish_returned(SimWorld *world, SimItem *item)
 
         if (deletion == NULL || was_lost_openly(world, deletion) ||
             was_suspended(world, deletion, read) ||
+            was_read_from_replaced_primary(world, deletion, read) ||
             was_revived_by_failover(world, found, deletion, read) ||
             sim_judge_removed_nothing(world,
                                       (size_t)(deletion - sim_history_at(world->history, 0))) ||

@@ -221,6 +221,8 @@ sim_tally_on_trace(SimWorld *world, SimHost *host, const OrrTrace *trace)
         mark.genuine = mark.other == SIM_ROSTER_NONE || is_genuine(world, mark.other);
         break;
     case ORR_TRACE_PROMOTED:
+        mark.is_takeover = sim_invariants_took_over(world->invariants, host->index);
+        break;
     case ORR_TRACE_DEMOTED:
     case ORR_TRACE_STOOD:
     case ORR_TRACE_ATTEMPT_EXPIRED:

@@ -622,9 +622,10 @@ sim_model_look(ModelHost *host)
     if (host->runs_lww) {
         note_rebuild(host);
         follow_force(host, &view, shard);
-        host->wrote_behind |= sim_model_is_left_behind(host) &&
-                              ((view.serving && view.shard_epoch > shard->epoch) ||
-                               sim_model_has_merging_mate(host));
+        host->wrote_behind |=
+            sim_model_is_left_behind(host) &&
+            ((view.role == ORR_ROLE_PRIMARY && view.shard_epoch > shard->epoch) ||
+             sim_model_has_merging_mate(host));
         return view.serving;
     }
     shard->epoch = view.serving ? view.shard_epoch : shard->epoch;
