@@ -10,6 +10,7 @@
 #include "node/moves/ranges/ranges.h"
 
 #define ERROR_CHANGES_SHARD "TRYAGAIN This node is about to change its shard"
+#define ERROR_RIVALS ORR_ERROR_MAP_UNCONFIRMED ". If it is gone, run CLUSTER FORGET"
 
 static bool
 redirect_to_shard(OrrNode *node, const OrrClient *client, const char *word, uint16_t slot,
@@ -239,28 +240,32 @@ park(OrrNode *node, const OrrCommandContext *context, const char *error)
 bool
 orr_client_waits_for_rivals(OrrNode *node, const OrrCommandContext *context, uint16_t number)
 {
-    return orr_slot_set_has(&node->slots.added, number) &&
-           !park(node, context,
-                 ORR_ERROR_MAP_UNCONFIRMED ". If it is gone, run CLUSTER FORGET");
+    return orr_slot_set_has(&node->slots.added, number) && !park(node, context, ERROR_RIVALS);
 }
 
-/* This node has proposed to give up the slot or its shard. The result is as above. */
-static bool
-waits_for_decision(OrrNode *node, const OrrCommandContext *context, uint16_t number)
+/* Returns the error for a command that has waited too long for a slot of this node's shard, or
+ * NULL if the command need not wait. */
+static const char *
+why_slot_waits(OrrNode *node, const OrrSlotView *slot, uint16_t number, bool writes)
 {
-    bool writes;
+    bool has_primary = node->era.writes == ORR_WRITES_AS_PRIMARY;
 
+    if (orr_slot_set_has(&node->slots.added, number)) {
+        return ERROR_RIVALS;
+    }
+    if (has_primary && orr_node_awaits_heritage(node, slot)) {
+        return "TRYAGAIN The slot has just come to this node";
+    }
     if (node->proposals.undecided->len == 0) {
-        return false;
+        return NULL;
     }
-    writes =
-        (orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) != 0;
+    /* This node may have proposed to give up its shard or the slot. */
     if (writes && !orr_node_is_primary(node) && orr_map_is_undecided(node, ORR_MAP_REPLICATE)) {
-        return !park(node, context, ERROR_CHANGES_SHARD);
+        return ERROR_CHANGES_SHARD;
     }
-    return (writes || node->era.writes == ORR_WRITES_AS_PRIMARY) &&
-           orr_map_holds(node, (OrrSlotRange){number, number}) &&
-           !park(node, context, "TRYAGAIN The owner of the slot is being decided");
+    return (writes || has_primary) && orr_map_holds(node, (OrrSlotRange){number, number})
+               ? "TRYAGAIN The owner of the slot is being decided"
+               : NULL;
 }
 
 bool
@@ -269,8 +274,7 @@ orr_route_holds_write(OrrNode *node, const OrrCommand *command, uint16_t slot, O
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
     KeyCount keys = {0};
 
-    if (orr_slot_set_has(&node->slots.added, slot) || orr_node_awaits_heritage(node, &view) ||
-        orr_map_holds(node, (OrrSlotRange){slot, slot})) {
+    if (why_slot_waits(node, &view, slot, true) != NULL) {
         return true;
     }
     if (!watches_keys(node)) {
@@ -286,6 +290,7 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
                  uint16_t number)
 {
     uint32_t flags = orr_transaction_flags(context->client, context->command);
+    const char *error;
 
     if (orr_fence_is_short(node->role.fence) && orr_client_park(node, context->client)) {
         return false; /* in a moment this node serves, or says who does */
@@ -294,13 +299,11 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
         reply_fenced(node, flags);
         return false;
     }
-    if (orr_client_waits_for_rivals(node, context, number)) {
-        return false;
+    error = why_slot_waits(node, slot, number, (flags & ORR_COMMAND_WRITE) != 0);
+    if (error != NULL) {
+        return park(node, context, error);
     }
-    if (orr_node_awaits_heritage(node, slot)) {
-        return park(node, context, "TRYAGAIN The slot has just come to this node");
-    }
-    if (waits_for_decision(node, context, number) || must_wait(node, context, number)) {
+    if (must_wait(node, context, number)) {
         return false;
     }
     return slot->state != ORR_SLOT_MIGRATING ||
@@ -404,10 +407,13 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
         return false;
     }
     if (node->era.writes != ORR_WRITES_AS_PRIMARY) {
-        return node->era.writes == ORR_WRITES_ALWAYS && orr_id_equal(&slot.shard, &own->id)
-                   ? !orr_client_waits_for_rivals(node, context, number) &&
-                         !waits_for_decision(node, context, number)
-                   : redirect_to_shard(node, client, "MOVED", number, &slot.shard);
+        const char *error;
+
+        if (node->era.writes != ORR_WRITES_ALWAYS || !orr_id_equal(&slot.shard, &own->id)) {
+            return redirect_to_shard(node, client, "MOVED", number, &slot.shard);
+        }
+        error = why_slot_waits(node, &slot, number, !reads);
+        return error == NULL || park(node, context, error);
     }
     if (node->config.settings.require_full_coverage && !node->slots.cluster_ok &&
         !(reads && node->config.settings.reads_when_down)) {

@@ -455,7 +455,7 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
         move.until_ms =
             node->context.cluster_ms + (forward->until - node->now.mono_ns) / ORR_NS_PER_MS;
     }
-    orr_forward_send(node, &part->to, ORR_MESSAGE_FORWARD, &move, out);
+    orr_move_send(node, &part->to, ORR_MESSAGE_FORWARD, &move, out);
 }
 
 /* Answers */

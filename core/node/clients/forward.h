@@ -154,9 +154,6 @@ void orr_forward_free(gpointer forward);
 /* forward_run.c: at the other end */
 void orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move,
                             OrrEffects *out);
-/* Sends a request or a piece of an answer, with the fields that `to` can read. */
-void orr_forward_send(OrrNode *node, const OrrAddress *to, OrrMessageType type,
-                      const OrrMove *move, OrrEffects *out);
 /* Runs the words of a FORWARD here; the answer is appended to `answer`. Returns its head. */
 OrrMove orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer);
 /* The other node repeats a command that gets this error. No statistic counts it. */

@@ -337,20 +337,32 @@ orr_expiry_make_absolute(const OrrNode *node, const OrrCommand *command, OrrByte
     words[2] = orr_bytes(number, orr_format_integer(time <= now_ms ? 1 : time, number));
 }
 
-static bool
-has_expiring_part(const OrrNode *node, OrrBytes key)
+/* Returns 0 if this node serves no part of the hash, and INT64_MAX if no part expires. */
+static int64_t
+earliest_deadline(const OrrNode *node, OrrBytes key)
 {
+    int64_t earliest_ms = 0;
     OrrValue part;
 
     for (uint32_t slot = orr_whole_next(node, key, 0); slot < ORR_SLOT_COUNT;
          slot = orr_whole_next(node, key, slot + 1)) {
         if (orr_keyspace_get(node->keyspace, (uint16_t)slot, key, ORR_ANY_TIME, &part) ==
                 ORR_OK &&
-            part.type == ORR_KEY_HASH && part.expire_ms != ORR_EXPIRE_NEVER) {
-            return true;
+            part.type == ORR_KEY_HASH) {
+            int64_t own_ms = part.expire_ms == ORR_EXPIRE_NEVER ? INT64_MAX : part.expire_ms;
+
+            earliest_ms = earliest_ms == 0 ? own_ms : MIN(earliest_ms, own_ms);
         }
     }
-    return false;
+    return earliest_ms;
+}
+
+static bool
+has_expiring_part(const OrrNode *node, OrrBytes key)
+{
+    int64_t earliest_ms = earliest_deadline(node, key);
+
+    return earliest_ms != 0 && earliest_ms != INT64_MAX;
 }
 
 static bool
@@ -363,24 +375,7 @@ changes_expiry(const OrrCommand *command)
 int64_t
 orr_expiry_deadline(const OrrNode *node, const OrrPipelined *item)
 {
-    OrrBytes key = item->args[1];
-    int64_t earliest_ms = 0;
-    OrrValue part;
-
-    if (!changes_expiry(item->command)) {
-        return -1;
-    }
-    for (uint32_t slot = orr_whole_next(node, key, 0); slot < ORR_SLOT_COUNT;
-         slot = orr_whole_next(node, key, slot + 1)) {
-        if (orr_keyspace_get(node->keyspace, (uint16_t)slot, key, ORR_ANY_TIME, &part) ==
-                ORR_OK &&
-            part.type == ORR_KEY_HASH) {
-            int64_t own_ms = part.expire_ms == ORR_EXPIRE_NEVER ? INT64_MAX : part.expire_ms;
-
-            earliest_ms = earliest_ms == 0 ? own_ms : MIN(earliest_ms, own_ms);
-        }
-    }
-    return earliest_ms;
+    return changes_expiry(item->command) ? earliest_deadline(node, item->args[1]) : -1;
 }
 
 void

@@ -216,21 +216,6 @@ orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer)
     return head;
 }
 
-void
-orr_forward_send(OrrNode *node, const OrrAddress *to, OrrMessageType type, const OrrMove *move,
-                 OrrEffects *out)
-{
-    OrrMessage message = {.type = type, .move = *move};
-
-    if (move->postponed_ms != 0 || move->absent_ms != 0 || move->until_ms != 0) {
-        const OrrMember *member = orr_members_find_address(node->context.members, to);
-
-        message.reads_fields = member != NULL && orr_member_can(member, ORR_CAN_READ_FIELDS);
-    }
-    message.move.epoch = orr_node_self(node)->shard->epoch;
-    orr_sender_send(&node->sender, out, to, &message);
-}
-
 /* The client has had an error for this write, and may have written again since. */
 static bool
 is_given_up(const OrrNode *node, const OrrMember *peer, const OrrMove *request)
@@ -267,6 +252,6 @@ orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrE
             orr_bytes(answer->data + at, MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE));
         at += piece.body.size;
         piece.flags |= at == answer->len ? ORR_FORWARD_LAST : 0;
-        orr_forward_send(node, &peer->address, ORR_MESSAGE_FORWARDED, &piece, list);
+        orr_move_send(node, &peer->address, ORR_MESSAGE_FORWARDED, &piece, list);
     } while (at < answer->len);
 }

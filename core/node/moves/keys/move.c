@@ -229,6 +229,11 @@ orr_move_send(OrrNode *node, const OrrAddress *to, OrrMessageType type, const Or
 {
     OrrMessage message = {.type = type, .move = *move};
 
+    if (move->postponed_ms != 0 || move->absent_ms != 0 || move->until_ms != 0) {
+        const OrrMember *member = orr_members_find_address(node->context.members, to);
+
+        message.reads_fields = member != NULL && orr_member_can(member, ORR_CAN_READ_FIELDS);
+    }
     message.move.epoch = orr_node_self(node)->shard->epoch;
     orr_sender_send(&node->sender, out, to, &message);
 }
