@@ -279,7 +279,9 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
         orr_node_lww_add(node, record, by);
     } else if (record->kind == ORR_RECORD_STRING && record->expire_ms != ORR_EXPIRE_NEVER &&
                orr_expires_at_once(context, record->expire_ms)) {
-        /* The expired string would take concurrent increments from after its deadline. */
+        /* The expired string would take concurrent increments from after its deadline. An
+         * expired key goes first, or the delete would count as its expiry. */
+        orr_node_expire_key(node, record->slot, record->key);
         write_record(
             node, context,
             &(OrrRecord){.kind = ORR_RECORD_DELETE, .slot = record->slot, .key = record->key});

@@ -216,12 +216,13 @@ test_a_delete_after_the_deadline(void)
 {
     Box *box = boot(1, lww_settings());
 
-    (void)say(box, 0, "SET k v PX 50;HSET h f 1 g 2;HPEXPIRE h 50 FIELDS 1 f");
+    (void)say(box, 0, "SET k v PX 50;SET p v PX 50;HSET h f 1 g 2;HPEXPIRE h 50 FIELDS 1 f");
     isolate(box, 0);
-    T_STR_EQ(say(box, 1, "PERSIST k;HPERSIST h FIELDS 1 f"), "1 1");
+    T_STR_EQ(say(box, 1, "PERSIST k;PERSIST p;HPERSIST h FIELDS 1 f"), "1 1 1");
     box_run(box, 31 * MS);
-    T_STR_EQ(say(box, 0, "DEL k;HDEL h f"), "0 0");
+    T_STR_EQ(say(box, 0, "SET p v PXAT 1;DEL k;HDEL h f"), "OK 0 0");
     heal(box);
+    T_EVERYWHERE(box, "EXISTS p", "0");
     T_EVERYWHERE(box, "GET k;HKEYS h", "nil g");
     box_free(box);
 }
