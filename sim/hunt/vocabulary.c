@@ -10,7 +10,9 @@ const SimHuntWord sim_hunt_lists[] = {
     {"link", "{{node} {arrow} {shard {shard}|{any-node}}|{any-node} -> {node}}"},
     {"only", "{only slots {{busy-slots}|{busy-slots}|{first-slot}}|only slots {busy-slots}|}"},
     {"families",
-     "mix {strings 3 hashes 2 counters 2 expiries 3 renames 1 transactions 1 large 1|"
+     "mix {strings 3 hashes 2 counters 2 expiries 3 renames 1 transactions 1 large 1 copies 1 "
+     "edits 1|"
+     "copies 3 {edits|expiries|hashes} 2|edits 3 {counters|expiries|hashes} 2|"
      "strings 3 hashes 2 counters 2 expiries 3|counters 2 strings 1 expiries 1|hashes 2 "
      "expiries 1|"
      "strings 2 renames 1 transactions 2|strings 4 large 1}"},
@@ -189,7 +191,8 @@ const SimHuntRow sim_hunt_fleets[] = {
     "rate 15/s  keys uniform {4|10}  only slots {{first-slot}|{busy-slots}}  timeout 200ms  "
 #define SMALL_MIX                                                                              \
     "mix {set 3 get 2 del 1|set 1 get 2 del 2|hset 3 hget 2 hdel 1|counters 2 hashes "         \
-    "1|strings 2 counters 1 hashes 1 expiries 2|strings 1 renames 1 transactions 1}"
+    "1|strings 2 counters 1 hashes 1 expiries 2|strings 1 renames 1 transactions 1|copies 1 "  \
+    "edits 1}"
 
 const SimHuntRow sim_hunt_small_fleets[] = {
     {90,

@@ -39,6 +39,7 @@ sim_sources += files(
   'model_lww.c',
   'model_merge.c',
   'model_restart.c',
+  'model_spread.c',
   'model_tap.c',
   'model_warm.c',
   'raft_rules.c',

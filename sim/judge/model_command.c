@@ -144,15 +144,26 @@ run_exists(ModelRun *run)
 static bool
 run_pexpire(ModelRun *run)
 {
-    int64_t deadline_ms;
+    int64_t old_ms = data_of(run)->deadline_ms != 0 ? data_of(run)->deadline_ms : INT64_MAX;
+    bool is_past = word_is(run, 2, "-1") && run->command->arg_count == 3;
+    bool if_later = word_is(run, 3, "gt");
+    bool if_earlier = word_is(run, 3, "lt");
+    int64_t deadline_ms = 0;
 
-    if (!deadline_at(run, 2, &deadline_ms)) {
+    if ((!is_past && !deadline_at(run, 2, &deadline_ms)) ||
+        run->command->arg_count != (if_later || if_earlier ? 4 : 3)) {
         return false;
     }
-    if (data_of(run)->type != MODEL_NONE) {
+    if (data_of(run)->type == MODEL_NONE || (if_later && deadline_ms <= old_ms) ||
+        (if_earlier && deadline_ms >= old_ms)) {
+        return say_number(run, 0);
+    }
+    if (is_past) {
+        delete_key(run->operands);
+    } else {
         set_deadline(run, deadline_ms);
     }
-    return run_exists(run);
+    return say_number(run, 1);
 }
 
 /* Nodes send this form to each other for a spread hash. */
@@ -191,15 +202,63 @@ run_pttl(ModelRun *run)
     return say_ttl(run, data_of(run)->type != MODEL_NONE, data_of(run)->deadline_ms);
 }
 
+/* Returns false if the first key does not exist, or the second one may not be replaced. */
+static bool
+copy_key(ModelRun *run, bool replaces)
+{
+    ModelOperand *target = &run->operands[1];
+
+    if (data_of(run)->type == MODEL_NONE ||
+        (target->expected.data.type != MODEL_NONE && !replaces)) {
+        return false;
+    }
+    sim_model_draft(&target->expected, data_of(run));
+    target->effect.act = MODEL_REPLACES;
+    return true;
+}
+
 static bool
 run_rename(ModelRun *run)
 {
+    bool replaces = word_is(run, 0, "rename");
+
     if (data_of(run)->type == MODEL_NONE) {
         return say(run, "-ERR");
     }
-    sim_model_draft(&run->operands[1].expected, data_of(run));
-    run->operands[1].effect.act = MODEL_REPLACES;
+    if (!copy_key(run, replaces)) {
+        return say_number(run, 0);
+    }
     delete_key(&run->operands[0]);
+    return say(run, replaces ? "OK" : "1");
+}
+
+static bool
+run_copy(ModelRun *run)
+{
+    bool replaces = word_is(run, 3, "replace");
+
+    return run->command->arg_count == (replaces ? 4 : 3) &&
+           say_number(run, copy_key(run, replaces));
+}
+
+static bool
+run_restore(ModelRun *run)
+{
+    bool replaces = word_is(run, 4, "replace");
+    int64_t deadline_ms = 0;
+    ModelDraft restored;
+
+    if (run->command->arg_count != (replaces ? 5 : 4) ||
+        !(word_is(run, 2, "0") || deadline_at(run, 2, &deadline_ms)) ||
+        !sim_model_read_dump(run->command->args[3], &restored)) {
+        return false;
+    }
+    if (data_of(run)->type != MODEL_NONE && !replaces) {
+        return say(run, "-BUSYKEY");
+    }
+    restored.data.deadline_ms = deadline_ms;
+    sim_model_draft(&run->operands->expected, &restored.data);
+    run->operands->effect.act = MODEL_REPLACES;
     return say(run, "OK");
 }
 
@@ -224,7 +283,7 @@ run_mget(ModelRun *run)
 }
 
 static bool
-run_mset(ModelRun *run)
+set_all(ModelRun *run)
 {
     if (run->command->arg_count != 1 + 2 * (size_t)run->count) {
         return false;
@@ -232,7 +291,40 @@ run_mset(ModelRun *run)
     for (uint32_t i = 0; i < run->count; i++) {
         replace(&run->operands[i], word(run, 2 + 2 * (size_t)i), 0);
     }
-    return say(run, "OK");
+    return true;
+}
+
+static bool
+run_mset(ModelRun *run)
+{
+    return set_all(run) && say(run, "OK");
+}
+
+static bool
+run_msetnx(ModelRun *run)
+{
+    for (uint32_t i = 0; i < run->count; i++) {
+        if (run->operands[i].expected.data.type != MODEL_NONE) {
+            return say_number(run, 0);
+        }
+    }
+    return set_all(run) && say_number(run, 1);
+}
+
+static bool
+run_getset(ModelRun *run)
+{
+    return run_get(run) && set_all(run);
+}
+
+static bool
+run_psetex(ModelRun *run)
+{
+    int64_t deadline_ms;
+    bool is_valid = deadline_at(run, 2, &deadline_ms);
+
+    replace(run->operands, word(run, 3), deadline_ms);
+    return is_valid && say(run, "OK");
 }
 
 /* The model knows SET with one option at most. */
@@ -245,6 +337,10 @@ run_set(ModelRun *run)
 
     if (options == 1 && word_is(run, 3, exists ? "nx" : "xx")) {
         return say(run, "nil");
+    }
+    if (options == 2 && word_is(run, 3, "pxat") && word_is(run, 4, "1")) {
+        delete_key(run->operands);
+        return say(run, "OK");
     }
     if (options == 1 && word_is(run, 3, "keepttl")) {
         deadline_ms = data_of(run)->deadline_ms;
@@ -270,30 +366,46 @@ run_getdel(ModelRun *run)
 static bool
 run_getex(ModelRun *run)
 {
-    int64_t deadline_ms;
+    bool persists = word_is(run, 2, "persist");
+    int64_t deadline_ms = 0;
 
-    if (!word_is(run, 2, "px") || !deadline_at(run, 3, &deadline_ms)) {
+    if (run->command->arg_count != (persists ? 3 : 4) ||
+        !(persists || (word_is(run, 2, "px") && deadline_at(run, 3, &deadline_ms)))) {
         return false;
     }
-    if (data_of(run)->type != MODEL_NONE) {
+    if (persists ? data_of(run)->deadline_ms != 0 : data_of(run)->type != MODEL_NONE) {
         set_deadline(run, deadline_ms);
     }
     return run_get(run);
 }
 
+/* Writes the last argument behind the string, or over its beginning. */
+static bool
+edit_string(ModelRun *run, bool appends)
+{
+    OrrBytes part = run->command->args[run->command->arg_count - 1];
+    g_autoptr(GString) whole = g_string_new(NULL);
+
+    if (data_of(run)->type != MODEL_NONE) {
+        g_string_append_len(whole, (const char *)run->string.data, (gssize)run->string.size);
+    }
+    g_string_overwrite_len(whole, appends ? whole->len : 0, (const char *)part.data,
+                           (gssize)part.size);
+    replace(run->operands, sim_model_text(orr_bytes(whole->str, whole->len)),
+            data_of(run)->deadline_ms);
+    return say_number(run, (int64_t)whole->len);
+}
+
 static bool
 run_append(ModelRun *run)
 {
-    OrrBytes tail = run->command->args[2];
-    g_autoptr(GByteArray) whole = g_byte_array_new();
+    return edit_string(run, true);
+}
 
-    if (data_of(run)->type != MODEL_NONE) {
-        g_byte_array_append(whole, run->string.data, (guint)run->string.size);
-    }
-    g_byte_array_append(whole, tail.data, (guint)tail.size);
-    replace(run->operands, sim_model_text(orr_bytes(whole->data, whole->len)),
-            data_of(run)->deadline_ms);
-    return say_number(run, whole->len);
+static bool
+run_setrange(ModelRun *run)
+{
+    return word_is(run, 2, "0") && run->command->args[3].size > 0 && edit_string(run, false);
 }
 
 static bool
@@ -425,20 +537,68 @@ one_field(ModelRun *run, ModelItem **item)
     return word_is(run, last - 2, "fields") && word_is(run, last - 1, "1") && say(run, "[1]");
 }
 
+/* Gives the field, if it exists, a deadline. A deadline of 0 deletes it. */
+static bool
+expire_field(ModelRun *run, ModelItem *item, int64_t deadline_ms)
+{
+    if (item != NULL) {
+        ModelText name = item->name;
+
+        item->deadline_ms = deadline_ms;
+        touch_field(run, deadline_ms != 0 ? MODEL_EXPIRES_FIELDS : MODEL_DELETES_FIELDS, &name);
+        if (deadline_ms == 0) {
+            sim_model_remove(data_of(run), &name);
+        }
+    }
+    return true;
+}
+
 static bool
 run_hpexpire(ModelRun *run)
+{
+    int64_t deadline_ms = 0;
+    ModelItem *item;
+
+    return (word_is(run, 2, "0") || deadline_at(run, 2, &deadline_ms)) &&
+           one_field(run, &item) &&
+           say_number(run, item == NULL       ? -2
+                           : deadline_ms == 0 ? 2
+                                              : 1) &&
+           expire_field(run, item, deadline_ms);
+}
+
+static bool
+run_hgetex(ModelRun *run)
 {
     int64_t deadline_ms;
     ModelItem *item;
 
-    if (!deadline_at(run, 2, &deadline_ms) || !one_field(run, &item)) {
+    return word_is(run, 2, "px") && deadline_at(run, 3, &deadline_ms) &&
+           one_field(run, &item) && say_value(run, item) &&
+           expire_field(run, item, deadline_ms);
+}
+
+static bool
+run_hgetdel(ModelRun *run)
+{
+    ModelItem *item;
+
+    return one_field(run, &item) && say_value(run, item) && expire_field(run, item, 0);
+}
+
+static bool
+run_hsetex(ModelRun *run)
+{
+    ModelText name = word(run, 6);
+    int64_t deadline_ms;
+
+    if (!word_is(run, 2, "px") || !deadline_at(run, 3, &deadline_ms)) {
         return false;
     }
-    if (item != NULL) {
-        item->deadline_ms = deadline_ms;
-        touch_field(run, MODEL_EXPIRES_FIELDS, &item->name);
-    }
-    return say_number(run, item != NULL ? 1 : -2);
+    data_of(run)->type = MODEL_HASH;
+    *sim_model_put(data_of(run), &name) = (ModelItem){name, word(run, 7), deadline_ms};
+    touch_field(run, MODEL_PUTS_FIELDS, &name);
+    return say_number(run, 1);
 }
 
 static bool
@@ -476,11 +636,11 @@ static const struct {
 } COMMANDS[] = {
     {"get", 2, MODEL_STRING, run_get},         {"set", 0, MODEL_NONE, run_set},
     {"del", 0, MODEL_NONE, run_del},           {"unlink", 0, MODEL_NONE, run_del},
-    {"exists", 2, MODEL_NONE, run_exists},     {"pexpire", 3, MODEL_NONE, run_pexpire},
+    {"exists", 2, MODEL_NONE, run_exists},     {"pexpire", 0, MODEL_NONE, run_pexpire},
     {"persist", 2, MODEL_NONE, run_persist},   {"pttl", 2, MODEL_NONE, run_pttl},
     {"rename", 3, MODEL_NONE, run_rename},     {"mget", 0, MODEL_NONE, run_mget},
     {"mset", 0, MODEL_NONE, run_mset},         {"getdel", 2, MODEL_STRING, run_getdel},
-    {"getex", 4, MODEL_STRING, run_getex},     {"append", 3, MODEL_STRING, run_append},
+    {"getex", 0, MODEL_STRING, run_getex},     {"append", 3, MODEL_STRING, run_append},
     {"strlen", 2, MODEL_STRING, run_strlen},   {"incr", 2, MODEL_STRING, run_incr},
     {"incrby", 3, MODEL_STRING, run_incrby},   {"decrby", 3, MODEL_STRING, run_decrby},
     {"hincrby", 4, MODEL_HASH, run_hincrby},   {"hset", 0, MODEL_HASH, run_hset},
@@ -488,6 +648,12 @@ static const struct {
     {"hdel", 3, MODEL_HASH, run_hdel},         {"hgetall", 2, MODEL_HASH, run_hgetall},
     {"hpexpire", 6, MODEL_HASH, run_hpexpire}, {"hpersist", 5, MODEL_HASH, run_hpersist},
     {"hpttl", 5, MODEL_HASH, run_hpttl},       {"pexpireat", 0, MODEL_NONE, run_pexpireat},
+    {"renamenx", 3, MODEL_NONE, run_rename},   {"copy", 0, MODEL_NONE, run_copy},
+    {"restore", 0, MODEL_NONE, run_restore},   {"msetnx", 0, MODEL_NONE, run_msetnx},
+    {"setnx", 3, MODEL_NONE, run_msetnx},      {"getset", 3, MODEL_STRING, run_getset},
+    {"psetex", 4, MODEL_NONE, run_psetex},     {"setrange", 4, MODEL_STRING, run_setrange},
+    {"hgetex", 7, MODEL_HASH, run_hgetex},     {"hgetdel", 5, MODEL_HASH, run_hgetdel},
+    {"hsetex", 8, MODEL_HASH, run_hsetex},
 };
 
 bool

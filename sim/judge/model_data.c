@@ -192,6 +192,43 @@ sim_model_read(const SimHost *host, const ModelKey *key, ModelDraft *draft, OrrB
 
 /* ---- text */
 
+static bool
+take_short_text(OrrBytes *rest, ModelText *text)
+{
+    size_t size = rest->size > 0 ? rest->data[0] : 0;
+
+    if (size >= MIN(rest->size, 64)) {
+        return false;
+    }
+    *text = sim_model_text(orr_bytes(rest->data + 1, size));
+    *rest = orr_bytes(rest->data + 1 + size, rest->size - 1 - size);
+    return true;
+}
+
+bool
+sim_model_read_dump(OrrBytes dump, ModelDraft *draft)
+{
+    bool is_hash = dump.size > 2 && dump.data[0] == 4 && dump.data[1] < MODEL_FIELDS_MAX;
+    size_t head = is_hash ? 2 : 1;
+    OrrBytes rest;
+
+    if (!is_hash && (dump.size < 2 || dump.data[0] != 0)) {
+        return false;
+    }
+    rest = orr_bytes(dump.data + head, dump.size - head);
+    sim_model_draft(draft, &(ModelData){.type = is_hash ? MODEL_HASH : MODEL_STRING});
+    for (unsigned i = 0; i < (is_hash ? dump.data[1] : 1u); i++) {
+        ModelItem item = {0};
+
+        if ((is_hash && !take_short_text(&rest, &item.name)) ||
+            !take_short_text(&rest, &item.value)) {
+            return false;
+        }
+        *sim_model_put(&draft->data, &item.name) = item;
+    }
+    return true;
+}
+
 void
 sim_model_show_text(GString *out, const ModelText *text)
 {

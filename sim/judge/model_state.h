@@ -71,6 +71,9 @@ bool sim_model_same(const ModelData *a, const ModelData *b, int64_t slack_ms);
  * bytes of a string. Returns false if the key has too many fields. */
 bool sim_model_read(const SimHost *host, const ModelKey *key, ModelDraft *draft,
                     OrrBytes *string);
+/* Reads the DUMP of a string or plain hash whose texts have less than 64 bytes. Returns false
+ * for any other. */
+bool sim_model_read_dump(OrrBytes dump, ModelDraft *draft);
 void sim_model_show_text(GString *out, const ModelText *text);
 /* Deadlines are shown as the time left at `now_ms`. */
 void sim_model_show(GString *out, const ModelData *data, int64_t now_ms);
@@ -309,12 +312,13 @@ struct SimModel {
     /* The least and the most by which any clock has been ahead of the simulated time. */
     int64_t ahead_least_ms;
     int64_t ahead_most_ms;
-    int64_t wall_error_ms;  /* The wall clock of no running host has been further off. */
-    OrrTime set_back_ns;    /* A node last corrected a fast cluster clock at this time; or 0. */
-    GArray *answers;        /* of ModelAnswer, in order of time */
-    ModelRun run;           /* of the command that a node executes now */
-    GArray *flushed;        /* of ModelFlushed, while a node executes a flush; or NULL */
-    GHashTable *budgets;    /* of model_warm.c, by connection; looked up, never walked */
+    int64_t wall_error_ms; /* The wall clock of no running host has been further off. */
+    OrrTime set_back_ns;   /* A node last corrected a fast cluster clock at this time; or 0. */
+    GArray *answers;       /* of ModelAnswer, in order of time */
+    ModelRun run;          /* of the command that a node executes now */
+    GArray *flushed;       /* of ModelFlushed, while a node executes a flush; or NULL */
+    GArray *replaced;    /* of model_spread.c, while a node executes such a command; or NULL */
+    GHashTable *budgets; /* of model_warm.c, by connection; looked up, never walked */
     uint64_t memory_before; /* the command of `run` */
     bool knows_command;
     guint exec_first; /* the number of writes before the transaction that runs now */
@@ -380,6 +384,17 @@ OrrTap sim_model_tap(ModelHost *host);
 void sim_model_record(const ModelSight *sight, const ModelEffect *effect,
                       const ModelData *after);
 uint16_t sim_model_slot_named(OrrBytes word);
+
+/* Fails unless the command has left this data, apart from parts that have expired. */
+void sim_model_check_result(const ModelSight *sight, const ModelData *wanted,
+                            const ModelData *after);
+/* Under lww, the delete of a cache also takes the parts that its member has evicted. */
+void sim_model_delete_other_parts(ModelHost *host, const ModelKey *key);
+
+/* ---- model_spread.c */
+
+void sim_model_spread_before(ModelHost *host, const OrrTapCommand *command);
+void sim_model_spread_after(ModelHost *host, const OrrTapCommand *command, bool has_run);
 
 /* ---- model_flush.c */
 

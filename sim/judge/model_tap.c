@@ -117,7 +117,7 @@ static bool
 read_operands(ModelHost *host, const OrrTapCommand *command)
 {
     ModelRun *run = &host->model->run;
-    bool is_judged = !command->is_on_all_slots;
+    bool is_judged = true;
 
     for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
         ModelOperand *operand = &run->operands[run->count];
@@ -218,9 +218,8 @@ is_delete(const OrrTapCommand *command)
     return strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
 }
 
-/* Under lww, the delete of a cache also takes the parts that its member has evicted. */
-static void
-delete_other_parts(ModelHost *host, const ModelKey *key)
+void
+sim_model_delete_other_parts(ModelHost *host, const ModelKey *key)
 {
     ModelKey *first = sim_model_key(host, key->name);
 
@@ -287,6 +286,10 @@ on_before(void *context, const OrrTapCommand *command)
     if (command->writes && command->first_key != 0 && sim_model_is_left_behind(host)) {
         note_unseen_writes(host, command);
     }
+    if (command->is_on_all_slots && !model->has_failed && !sim_model_is_left_behind(host)) {
+        sim_model_spread_before(host, command);
+        return;
+    }
     if (model->has_failed || command->first_key == 0 || is_one_of(command, MOVES) ||
         sim_model_is_left_behind(host) || !read_operands(host, command)) {
         run->count = 0;
@@ -295,13 +298,13 @@ on_before(void *context, const OrrTapCommand *command)
     bool deletes = is_delete(command);
 
     if (brings_past_deadline(command)) {
-        delete_other_parts(host, run->operands->key);
+        sim_model_delete_other_parts(host, run->operands->key);
     }
     if (is_elsewhere(host, command) ||
         (deletes && model->has_parts &&
          is_outdated_copy(host, run->operands->key, &run->operands->found.data))) {
         if (deletes) {
-            delete_other_parts(host, run->operands->key);
+            sim_model_delete_other_parts(host, run->operands->key);
         }
         run->count = 0;
         return;
@@ -334,16 +337,16 @@ is_empty_hash(const ModelData *found, int64_t now_ms)
            (found->deadline_ms == 0 || found->deadline_ms > now_ms);
 }
 
-static void
-check_result(const ModelSight *sight, const ModelOperand *operand, const ModelData *after)
+void
+sim_model_check_result(const ModelSight *sight, const ModelData *wanted, const ModelData *after)
 {
     ModelDraft visible;
 
     sim_model_draft(&visible, after);
     sim_model_expire(&visible.data, sight->now_ms);
-    if (!sim_model_same(&visible.data, &operand->expected.data, 0)) {
+    if (!sim_model_same(&visible.data, wanted, 0)) {
         g_autofree char *got = sim_model_name_data(&visible.data, sight->now_ms);
-        g_autofree char *expected = sim_model_name_data(&operand->expected.data, sight->now_ms);
+        g_autofree char *expected = sim_model_name_data(wanted, sight->now_ms);
 
         sim_model_fail(sight, "a command leaves wrong data", "expected %s after it, found %s",
                        expected, got);
@@ -383,7 +386,7 @@ take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand
     }
     if (is_known) {
         inherit_deadline(host, operand, after.data.deadline_ms);
-        check_result(&sight, operand, &after.data);
+        sim_model_check_result(&sight, &operand->expected.data, &after.data);
     } else {
         operand->effect = (ModelEffect){.act = command->writes ? MODEL_UNKNOWN : MODEL_READS};
     }
@@ -394,7 +397,7 @@ take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand
         sim_model_warm_after(&sight, &after.data, first_write);
     }
     if (operand->effect.act == MODEL_DELETES || is_delete(command)) {
-        delete_other_parts(host, operand->key);
+        sim_model_delete_other_parts(host, operand->key);
     }
 }
 
@@ -455,6 +458,10 @@ on_after(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_wh
 
     if (sim_model_is_flush(command)) {
         sim_model_flush_after(host, command, reply.size > 0 && reply.data[0] == '+');
+        return;
+    }
+    if (model->replaced != NULL) {
+        sim_model_spread_after(host, command, reply.size > 0 && reply.data[0] != '-');
         return;
     }
     if (command->first_key == 0 && !is_exec) {

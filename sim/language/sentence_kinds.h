@@ -304,6 +304,8 @@ typedef enum SimOperation {
     SIM_DO_RENAMES,
     SIM_DO_TRANSACTIONS,
     SIM_DO_LARGE,
+    SIM_DO_COPIES,
+    SIM_DO_EDITS,
     SIM_OPERATIONS,
 } SimOperation;
 

@@ -10,13 +10,16 @@
  */
 #include "client_state.h"
 
+#include "data/rdb.h"
+
 #define WORDS_MAX 8u
 #define TTL_MIN_MS 100u
 #define TTL_DOUBLINGS 7u        /* up to 12.8 s */
 #define LARGE_SIZE (150u << 10) /* at most; more than two pieces of the default size */
 
 /* In a command, `@` and letters stand for one of these keys, `%` for a field, `$` for a value,
- * `!` for a large value, `#` for a number and `~` for a time to live. */
+ * `!` for a large value, `#` for a number and `~` for a time to live. `&` is the DUMP of a
+ * string, and `*` that of a hash. */
 static const char *const STRINGS[] = {
     "SET @st $", "SET @st $",  "SET @st $ NX", "SET @st $ XX", "APPEND @st $", "MSET @s $ @t $",
     "DEL @st",   "GETDEL @st", "GET @st",      "GET @st",      "MGET @s @t",   "EXISTS @st",
@@ -52,8 +55,45 @@ static const char *const TRANSACTIONS[] = {
     "GET @s;GET @t;GET @n",       NULL};
 static const char *const LARGE[] = {"SET @L !",  "SET @L !", "APPEND @L $", "GET @L",
                                     "STRLEN @L", "DEL @L",   NULL};
-static const char *const *const FAMILIES[] = {STRINGS, HASHES,       COUNTERS, EXPIRIES,
-                                              RENAMES, TRANSACTIONS, LARGE};
+static const char *const COPIES[] = {"COPY @s @t",
+                                     "COPY @t @s REPLACE",
+                                     "COPY @n @t REPLACE",
+                                     "COPY @h @g",
+                                     "COPY @h @g REPLACE",
+                                     "COPY @g @h REPLACE",
+                                     "RENAMENX @s @t",
+                                     "RENAMENX @g @h",
+                                     "RESTORE @st 0 &",
+                                     "RESTORE @st ~ & REPLACE",
+                                     "RESTORE @hg 0 *",
+                                     "RESTORE @hg 0 * REPLACE",
+                                     "RESTORE @hg ~ * REPLACE",
+                                     "DEL @sthg",
+                                     "SET @st $",
+                                     "HSET @hg % $",
+                                     "MGET @s @t",
+                                     "HGETALL @hg",
+                                     NULL};
+static const char *const EDITS[] = {"SETNX @st $",
+                                    "GETSET @st $",
+                                    "PSETEX @st ~ $",
+                                    "MSETNX @s $ @t $",
+                                    "SETRANGE @st 0 $",
+                                    "SET @stn $ PXAT 1",
+                                    "PEXPIRE @sthgnm -1",
+                                    "PEXPIRE @sthgn ~ GT",
+                                    "PEXPIRE @sthgn ~ LT",
+                                    "GETEX @stn PERSIST",
+                                    "HSETEX @hg PX ~ FIELDS 1 % $",
+                                    "HGETEX @hgm PX ~ FIELDS 1 %",
+                                    "HGETDEL @hgm FIELDS 1 %",
+                                    "HPEXPIRE @hgm 0 FIELDS 1 %",
+                                    "HSET @hg % $",
+                                    "GET @st",
+                                    "HGETALL @hg",
+                                    NULL};
+static const char *const *const FAMILIES[] = {STRINGS,      HASHES, COUNTERS, EXPIRIES, RENAMES,
+                                              TRANSACTIONS, LARGE,  COPIES,   EDITS};
 
 /* The second form is for clients that cannot send the first: those with tokens or in a closed
  * loop, and all where fields are placed one by one. */
@@ -88,6 +128,26 @@ fill_large(const Request *request, GString *text)
     }
 }
 
+/* Turns a short value into the DUMP of a string, or of a hash that has it in two fields. */
+static void
+make_payload(const Request *request, GString *text, bool is_hash)
+{
+    g_autofree char *value = g_strdup(text->str);
+    int size = (int)text->len;
+    int field = 'a' + (int)draw(request, 2);
+    uint64_t crc;
+
+    if (is_hash) {
+        g_string_printf(text, "%c\2\1%c%c%s\1%c%c%s", ORR_RDB_HASH, field, size, value,
+                        field + 1, size, value);
+    } else {
+        g_string_prepend_c(g_string_prepend_c(text, (char)size), ORR_RDB_STRING);
+    }
+    g_string_append_c(g_string_append_c(text, ORR_RDB_VERSION_WRITTEN), 0);
+    crc = GUINT64_TO_LE(orr_crc64(orr_bytes(text->str, text->len)));
+    g_string_append_len(text, (const char *)&crc, sizeof crc);
+}
+
 static OrrBytes
 make_word(const Request *request, const char *word, size_t size, size_t place)
 {
@@ -103,9 +163,13 @@ make_word(const Request *request, const char *word, size_t size, size_t place)
         break;
     case '$':
     case '!':
+    case '&':
+    case '*':
         g_string_printf(text, "%zu:%u%zu", request->op + 1, request->count, place);
         if (word[0] == '!') {
             fill_large(request, text);
+        } else if (word[0] != '$') {
+            make_payload(request, text, word[0] == '*');
         }
         break;
     case '#':
@@ -185,8 +249,8 @@ send_transaction(SimWorld *world, Request *request, uint32_t key, uint64_t id)
 static bool
 only_reads(const char *text)
 {
-    static const char *const READS[] = {"GET ",  "MGET", "EXISTS", "HGET",
-                                        "HPTTL", "PTTL", "STRLEN"};
+    static const char *const READS[] = {"GET ",    "MGET",  "EXISTS", "HGET ",
+                                        "HGETALL", "HPTTL", "PTTL",   "STRLEN"};
 
     for (size_t i = 0; i < G_N_ELEMENTS(READS); i++) {
         if (g_str_has_prefix(text, READS[i])) {

@@ -322,6 +322,8 @@ sim_operation_name(SimOperation kind)
         [SIM_DO_RENAMES] = "renames",
         [SIM_DO_TRANSACTIONS] = "transactions",
         [SIM_DO_LARGE] = "large",
+        [SIM_DO_COPIES] = "copies",
+        [SIM_DO_EDITS] = "edits",
     };
 
     return (unsigned)kind < SIM_OPERATIONS ? names[kind] : "unknown";

@@ -1,0 +1,192 @@
+/* model_spread.c - judges a node's share of COPY and RESTORE under `hash-slot-by: field`.
+ *
+ * The node replaces the target in all slots that it serves. The model takes that for one write
+ * to each part of the target. */
+#include "model_state.h"
+
+#include <orrery/slotmap.h>
+
+typedef struct Part {
+    ModelKey *key;
+    ModelData found;
+    ModelData expected;
+    bool is_certain; /* The node serves the slot, and no other shard has keys of it. */
+} Part;
+
+static void
+clear_part(gpointer data)
+{
+    g_free(((Part *)data)->found.items);
+    g_free(((Part *)data)->expected.items);
+}
+
+static uint16_t
+slot_of_item(const ModelData *data, const ModelItem *item, const ModelKey *target)
+{
+    return data->type == MODEL_HASH
+               ? orr_slot_of_key(orr_bytes(item->name.head, item->name.size))
+               : target->slot;
+}
+
+static Part *
+find_part(GArray *parts, ModelKey *key)
+{
+    for (guint i = 0; i < parts->len; i++) {
+        if (g_array_index(parts, Part, i).key == key) {
+            return &g_array_index(parts, Part, i);
+        }
+    }
+    g_array_append_val(parts, (Part){.key = key});
+    return &g_array_index(parts, Part, parts->len - 1);
+}
+
+/* Adds the items to what the model expects of the target's parts. Returns false if the model
+ * does not know the slot of an item. */
+static bool
+expect_items(ModelHost *host, const ModelKey *target, const ModelData *data)
+{
+    for (uint32_t i = 0; i < data->count; i++) {
+        const ModelItem *item = &data->items[i];
+        ModelDraft draft;
+        Part *part;
+
+        if (item->name.size >= sizeof item->name.head) {
+            return false;
+        }
+        part = find_part(host->model->replaced,
+                         sim_model_part(host, target->name, slot_of_item(data, item, target)));
+        sim_model_draft(&draft, &part->expected);
+        draft.data.type = data->type;
+        draft.data.deadline_ms = data->deadline_ms;
+        *sim_model_put(&draft.data, &item->name) = *item;
+        g_free(part->expected.items);
+        part->expected = sim_model_copy(&draft.data);
+    }
+    return true;
+}
+
+static bool
+expect_copy(ModelHost *host, const OrrTapCommand *command, const ModelKey *target)
+{
+    for (ModelKey *part = sim_model_key(host, command->args[1]); part != NULL;
+         part = part->next_part) {
+        ModelDraft found;
+
+        if (part->is_ignored || !sim_model_read(host->host, part, &found, NULL)) {
+            return false;
+        }
+        if (found.data.type == MODEL_HASH) { /* The node may copy expired fields, too. */
+            (void)sim_model_part(host, target->name, part->slot);
+        }
+        sim_model_expire(&found.data, command->now_ms);
+        if (!expect_items(host, target, &found.data)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool
+expect_restore(ModelHost *host, const OrrTapCommand *command, const ModelKey *target)
+{
+    ModelText ttl = sim_model_text(command->args[2]);
+    ModelDraft restored;
+    int64_t ttl_ms;
+
+    if (command->arg_count > 5 || !sim_model_number(&ttl, &ttl_ms) || ttl_ms >= INT32_MAX ||
+        !sim_model_read_dump(command->args[3], &restored)) {
+        return false;
+    }
+    restored.data.deadline_ms = ttl_ms > 0 ? command->now_ms + ttl_ms : 0;
+    return expect_items(host, target, &restored.data);
+}
+
+/* Returns false if the model does not judge the part. */
+static bool
+read_part(ModelSight sight, Part *part)
+{
+    const SimHost *host = sight.host->host;
+    ModelDraft found;
+
+    if (part->key->is_ignored || !sim_model_read(host, part->key, &found, NULL)) {
+        return false;
+    }
+    part->found = sim_model_copy(&found.data);
+    part->is_certain = sim_model_answers_for(host, part->key, &found.data);
+    sight.key = part->key;
+    sight.found = &found.data;
+    if (part->is_certain) {
+        sim_model_check(&sight);
+    }
+    part->is_certain &=
+        orr_slotmap_get(sim_host_slotmap(host), part->key->slot).state != ORR_SLOT_MIGRATING;
+    return true;
+}
+
+void
+sim_model_spread_before(ModelHost *host, const OrrTapCommand *command)
+{
+    SimModel *model = host->model;
+    ModelKey *target = sim_model_key(host, command->args[command->last_key]);
+    ModelSight sight = {host, .command = command, .now_ms = command->now_ms};
+    bool is_judged;
+
+    model->replaced = g_array_new(FALSE, FALSE, sizeof(Part));
+    g_array_set_clear_func(model->replaced, clear_part);
+    sim_model_note_clock(model, command->now_ms);
+    sight.is_primary = sim_model_look(host);
+    is_judged = strcmp(command->name, "copy") == 0 ? expect_copy(host, command, target)
+                                                   : expect_restore(host, command, target);
+    for (ModelKey *key = target; key != NULL && is_judged; key = key->next_part) {
+        is_judged = read_part(sight, find_part(model->replaced, key));
+    }
+    for (ModelKey *key = target; key != NULL && !is_judged; key = key->next_part) {
+        key->is_ignored = true;
+    }
+    g_array_set_size(model->replaced, is_judged ? model->replaced->len : 0);
+}
+
+static void
+take_part(const ModelSight *sight, const Part *part)
+{
+    bool is_home = part->key == sim_model_key(sight->host, part->key->name);
+    ModelEffect effect = {.act = MODEL_REPLACES};
+    ModelDraft after;
+
+    if (!sim_model_read(sight->host->host, part->key, &after, NULL)) {
+        part->key->is_ignored = true;
+        return;
+    }
+    if (part->is_certain) {
+        sim_model_check_result(sight, &part->expected, &after.data);
+    }
+    if (after.data.type == MODEL_NONE) {
+        effect.act = MODEL_DELETES;
+    }
+    /* The other end of an open slot may have written the part already. */
+    if (!part->is_certain && effect.act == MODEL_DELETES &&
+        !sim_model_is_result(sight->host->model, part->key->tip, &part->found)) {
+        return;
+    }
+    if (!sim_model_same(&after.data, &part->found, 0) ||
+        (part->is_certain && (is_home || effect.act == MODEL_REPLACES))) {
+        sim_model_record(sight, &effect, &after.data);
+    }
+}
+
+void
+sim_model_spread_after(ModelHost *host, const OrrTapCommand *command, bool has_run)
+{
+    g_autoptr(GArray) parts = g_steal_pointer(&host->model->replaced);
+
+    for (guint i = 0; has_run && i < parts->len; i++) {
+        const Part *part = &g_array_index(parts, Part, i);
+        ModelSight sight = {host, part->key, &part->found, command, .now_ms = command->now_ms};
+
+        take_part(&sight, part);
+    }
+    if (has_run) {
+        sim_model_delete_other_parts(host,
+                                     sim_model_key(host, command->args[command->last_key]));
+    }
+}
