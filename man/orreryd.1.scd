@@ -128,6 +128,8 @@ client gets an IOERR: the fields of the second have expired, if it had any. A sh
 Other differences from an ordinary hash:
 
 - *COPY* of a string answers CROSSSLOT if the slots of its names are in different shards. *COPY* of a hash takes any names.
+- While a slot moves key by key, *COPY* and *RESTORE* wait if they would create a string, or the first field of a hash, in that slot
+  on either node. After 5 s or _node-timeout_, whichever is less, they fail with IOERR; repeat them with *REPLACE*.
 - *RENAME* is refused, because repeating it after a partial failure would lose fields. Use *COPY*, then *DEL*.
 - *SET* or *RENAME* to the name of such a hash does not delete the hash, and *HSET* on the name of a string is refused only for fields of
   the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL* and *DUMP* answer WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.

@@ -157,6 +157,7 @@ core_tests = {
     'sessions',
     'transactions',
     'forward',
+    'forward_copy',
     'forward_expiry',
     'conversations',
     'conversations_random',

@@ -309,11 +309,27 @@ orr_whole_owns(const OrrCommandContext *context, uint16_t slot)
     return orr_node_owns(node, slot);
 }
 
+/* The other end of an open slot may have a part that this node lacks. A second copy would hide
+ * that one only until it is deleted, so COPY and RESTORE wait until the slot is closed. */
+static bool
+may_be_at_other_end(const OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    OrrSlotState state = orr_slotmap_get(node->context.slotmap, slot).state;
+    OrrValue value;
+
+    return (state == ORR_SLOT_MIGRATING || state == ORR_SLOT_IMPORTING) &&
+           orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) !=
+               ORR_OK;
+}
+
 bool
 orr_whole_must_wait(const OrrCommandContext *context, uint16_t slot, OrrBytes key)
 {
+    OrrNode *node = orr_command_node(context);
+
     return context->part && orr_whole_owns(context, slot) &&
-           orr_route_holds_write(orr_command_node(context), context->command, slot, key);
+           (may_be_at_other_end(node, slot, key) ||
+            orr_route_holds_write(node, context->command, slot, key));
 }
 
 /* The first slot at or after `from` where an object of the key is in memory, served or not. */
@@ -364,14 +380,27 @@ orr_whole_next(const OrrNode *node, OrrBytes key, uint32_t from)
     return slot;
 }
 
+static bool
+copy_must_wait(const OrrNode *node, OrrBytes from, OrrBytes to, bool moves)
+{
+    for (uint32_t slot = moves ? orr_whole_next(node, from, 0) : ORR_SLOT_COUNT;
+         slot < ORR_SLOT_COUNT; slot = orr_whole_next(node, from, slot + 1)) {
+        if (may_be_at_other_end(node, (uint16_t)slot, to)) {
+            return true;
+        }
+    }
+    /* A copy would keep no expiry for the fields that have yet to learn theirs. */
+    return orr_expiry_is_asked(node, from);
+}
+
 bool
 orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item)
 {
     bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
     bool moves = orr_node_moves_keys(node) || node->moves->called_off.count > 0;
 
-    /* A copy would keep no expiry for the fields that have yet to learn theirs. */
-    if (strcmp(item->command->name, "copy") == 0 && orr_expiry_is_asked(node, item->args[1])) {
+    if (strcmp(item->command->name, "copy") == 0 &&
+        copy_must_wait(node, item->args[1], item->args[2], moves)) {
         return true;
     }
     if (orr_ranges_hold_any(node) >= (writes ? ORR_HOLD_SLOW : ORR_HOLD_ALL)) {

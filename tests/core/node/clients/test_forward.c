@@ -1,45 +1,6 @@
 /* `hash-slot-by: field`: the fields of one hash live everywhere, and any node answers for all.
- * With the tags {b}, {c}, {a} fields belong to nodes 0, 1 and 2. */
-#include "box.h"
-#include "check.h"
-
-static Box *
-rig_with(OrrSpreadCommands spread, OrrCoordination coordination)
-{
-    OrrSettings settings = orr_settings_default();
-    Box *box;
-
-    settings.coordination = coordination;
-    settings.node_timeout_ns = 3 * ORR_NS_PER_S;
-    settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
-    settings.spread_commands = spread;
-    box = box_new(3, 1, &settings);
-    box_boot_all(box);
-    box_run(box, 5 * ORR_NS_PER_S);
-    T_REQUIRE(box_owner(box, orr_slot_of_key(orr_bytes_of_string("b"))) == 0);
-    T_REQUIRE(box_owner(box, orr_slot_of_key(orr_bytes_of_string("c"))) == 1);
-    T_REQUIRE(box_owner(box, orr_slot_of_key(orr_bytes_of_string("a"))) == 2);
-    return box;
-}
-
-static Box *
-rig(OrrSpreadCommands spread)
-{
-    return rig_with(spread, ORR_COORDINATION_EPOCH_VOTE);
-}
-
-/* The answer to a command, however late. */
-static const char *
-ask(Box *box, size_t index, const char *line)
-{
-    OrrTime until = box->now_ns + 10 * ORR_NS_PER_S;
-
-    (void)box_command(box, index, line);
-    while (box->reply->len == 0 && box->now_ns < until) {
-        box_run(box, ORR_NS_PER_MS);
-    }
-    return box->reply->str;
-}
+ */
+#include "spread_rig.h"
 
 /* A field is written and read through whichever node, and lives on the node of its own slot. */
 static void
@@ -126,23 +87,6 @@ test_large_fields_are_forwarded_or_refused(void)
     box_free(box);
 }
 
-/* What DUMP gave of a spread hash, as an inline word. */
-static char *
-dumped(Box *box, const char *key)
-{
-    g_autofree char *line = g_strdup_printf("DUMP %s", key);
-    GString *word = g_string_new("\"");
-    const char *payload;
-
-    (void)ask(box, 0, line);
-    payload = strchr(box->reply->str, '\n');
-    T_REQUIRE(box->reply->str[0] == '$' && payload != NULL);
-    for (const char *at = payload + 1; at + 2 < box->reply->str + box->reply->len; at++) {
-        g_string_append_printf(word, "\\x%02x", (uint8_t)*at);
-    }
-    return g_string_free(g_string_append_c(word, '"'), FALSE);
-}
-
 /* A spread hash is copied, dumped and restored whole, with its expiry; what was there before is
  * not mixed with it, and is not lost when the command cannot be done. */
 static void
@@ -179,75 +123,6 @@ test_a_spread_hash_is_copied_and_restored(void)
     T_STR_EQ(ask(box, 0, "HLEN {u}2"), ":4\r\n");
     T_STR_EQ(ask(box, 0, "DUMP {u}none"), "$-1\r\n");
     box_free(box);
-}
-
-static char *
-setslot_of_b(const Box *box, const char *state, size_t about)
-{
-    char id[ORR_ID_HEX_SIZE + 1];
-
-    orr_id_format(&box->nodes[about].config.id, id);
-    return g_strdup_printf("CLUSTER SETSLOT %u %s %s",
-                           orr_slot_of_key(orr_bytes_of_string("b")), state, id);
-}
-
-/* The source has found the slot empty, and has proposed to give it away. The command names no
- * field, so only its payload tells that it writes there. */
-static void
-test_a_restore_waits_while_a_slot_is_given_away(void)
-{
-    for (OrrTime delay_ns = 0; delay_ns < 8 * ORR_NS_PER_MS; delay_ns += 500 * ORR_NS_PER_US) {
-        Box *box = rig_with(ORR_SPREAD_GATHER, ORR_COORDINATION_RAFT);
-        g_autofree char *importing = setslot_of_b(box, "IMPORTING", 0);
-        g_autofree char *migrating = setslot_of_b(box, "MIGRATING", 1);
-        g_autofree char *ending = setslot_of_b(box, "NODE", 1);
-        g_autofree char *payload = NULL;
-        g_autofree char *restore = NULL;
-
-        T_STR_EQ(ask(box, 0, "HSET h {b} 1 {a} 2"), ":2\r\n");
-        payload = dumped(box, "h");
-        restore = g_strdup_printf("RESTORE h 0 %s REPLACE", payload);
-        T_STR_EQ(ask(box, 0, "DEL h"), ":1\r\n");
-        T_STR_EQ(ask(box, 1, importing), "+OK\r\n");
-        T_STR_EQ(ask(box, 0, migrating), "+OK\r\n");
-        box_run(box, ORR_NS_PER_S);
-        (void)box_command(box, 1, ending);
-        box_run(box, delay_ns);
-        (void)box_command(box, 0, restore);
-        box_run(box, ORR_NS_PER_S);
-
-        T_STR_EQ(ask(box, 2, "HLEN h"), ":2\r\n");
-        box_free(box);
-    }
-}
-
-/* The old part of the new name leaves the source before COPY runs there, and reaches the target
- * after COPY has run there. */
-static void
-test_a_copy_replaces_a_part_that_moves(void)
-{
-    for (OrrTime delay_ns = 0; delay_ns < 6 * ORR_NS_PER_MS; delay_ns += 500 * ORR_NS_PER_US) {
-        Box *box = rig(ORR_SPREAD_GATHER);
-        g_autofree char *importing = setslot_of_b(box, "IMPORTING", 0);
-        g_autofree char *migrating = setslot_of_b(box, "MIGRATING", 1);
-        g_autofree char *migrate = NULL;
-        char ip[ORR_ADDRESS_TEXT_SIZE];
-
-        orr_address_format_ip(&box->nodes[1].address, ip);
-        migrate = g_strdup_printf("MIGRATE %s %u to 0 5000", ip, box->nodes[1].address.port);
-        T_STR_EQ(ask(box, 0, "HSET from {a} new"), ":1\r\n");
-        T_STR_EQ(ask(box, 0, "HSET to {b} old"), ":1\r\n");
-        T_STR_EQ(ask(box, 1, importing), "+OK\r\n");
-        T_STR_EQ(ask(box, 0, migrating), "+OK\r\n");
-        box_run(box, ORR_NS_PER_S);
-        (void)box_command(box, 1, "COPY from to REPLACE");
-        box_run(box, delay_ns);
-        (void)box_command(box, 0, migrate);
-        box_run(box, ORR_NS_PER_S);
-
-        T_STR_EQ(ask(box, 2, "HKEYS to"), "*1\r\n$3\r\n{a}\r\n");
-        box_free(box);
-    }
 }
 
 /* The owner finds the first write in its socket when its pause ends. */
@@ -675,8 +550,6 @@ static const Test tests[] = {
     TEST(test_a_command_meets_a_question_that_ends),
     TEST(test_large_fields_are_forwarded_or_refused),
     TEST(test_a_spread_hash_is_copied_and_restored),
-    TEST(test_a_restore_waits_while_a_slot_is_given_away),
-    TEST(test_a_copy_replaces_a_part_that_moves),
     TEST(test_a_write_does_not_run_after_its_timeout),
     TEST(test_strings_are_copied_beside_spread_hashes),
 };
