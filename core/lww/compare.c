@@ -97,6 +97,7 @@ end(OrrLww *self, Peer *peer, bool done)
     g_free(g_array_steal(compare->received, NULL));
     g_free(g_byte_array_steal(compare->postponed, NULL));
     orr_lww_clear_held(self);
+    compare->large_slot = 0;
     orr_lww_plan_background(self);
 }
 
@@ -447,6 +448,28 @@ end_slot(OrrLww *self, const OrrLwwReader *next, const Source *source)
     return status;
 }
 
+/* A slot that has outgrown HELD_SIZE_MAX keeps only its early keys held. */
+static OrrStatus
+limit_held(OrrLww *self, Peer *peer, const Source *source)
+{
+    Compare *compare = &self->compare;
+    OrrLwwReader held = {.rest = orr_lww_bytes(compare->held)};
+    g_autofree uint8_t *bytes = NULL;
+    OrrStatus status = ORR_OK;
+
+    if (held.rest.size <= HELD_SIZE_MAX || compare->large_slot == next_slot(held) + 1u) {
+        return ORR_OK;
+    }
+    compare->large_slot = next_slot(held) + 1u;
+    bytes = g_byte_array_steal(compare->held, NULL);
+    orr_lww_clear_held(self);
+    while (status == ORR_OK && held.rest.size > 0) {
+        status =
+            orr_lww_hold_early(self, &held, peer) ? ORR_OK : merge_next(self, &held, source);
+    }
+    return status;
+}
+
 static OrrStatus
 on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 {
@@ -464,8 +487,9 @@ on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
             status = merge_next(self, reader, &source);
         }
     }
-    if (status == ORR_OK && rest != REST_OF_SLOT) {
-        status = end_slot(self, NULL, &source);
+    if (status == ORR_OK) {
+        status = rest == REST_OF_SLOT ? limit_held(self, peer, &source)
+                                      : end_slot(self, NULL, &source);
     }
     if (status != ORR_OK) {
         end(self, peer, false);

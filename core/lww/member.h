@@ -190,6 +190,7 @@ typedef struct Compare {
     GByteArray *postponed; /* as in Source */
     GByteArray *held;      /* These items wait for the rest of their slot (renames.h). */
     GHashTable *held_keys; /* It has hashes of their keys. */
+    uint32_t large_slot;   /* This slot, plus one, has had too many items to hold; or 0. */
     GArray *history;       /* of OrrLwwSync */
 } Compare;
 

@@ -75,6 +75,13 @@ orr_lww_is_held(const OrrLww *self, OrrBytes key)
            g_hash_table_contains(self->compare.held_keys, hash_of(key));
 }
 
+static bool
+must_wait(const OrrLww *self, const OrrLwwName *name, const OrrVersioned *value)
+{
+    return (!self->cache.is_one && self->compare.large_slot != name->slot + 1u) ||
+           orr_lww_is_held(self, name->key) || orr_lww_is_renamed_beyond(self->seen, value);
+}
+
 /* The sender takes its stamps for accepted when this member has read them. */
 bool
 orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer)
@@ -83,8 +90,7 @@ orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer)
     OrrLwwName name = orr_get_name(&after);
     OrrVersioned value = orr_get_versioned(&after, self->shares.received);
 
-    if (after.failed ||
-        !(orr_lww_is_held(self, name.key) || orr_lww_is_renamed_beyond(self->seen, &value)) ||
+    if (after.failed || !must_wait(self, &name, &value) ||
         !orr_lww_accept(self, peer, &value)) {
         return false;
     }

@@ -8,11 +8,17 @@
  *
  *     an export   is not merged. The host waits for the stream, or for a repair
  *     a repair    holds the early keys of a slot back until the rest of that slot has arrived
+ *
+ * A repair holds all other items of that slot back, too, up to HELD_SIZE_MAX. Clients then see
+ * no part of a transaction or of a renamed hash. A cache does not, because it cannot evict held
+ * keys.
  */
 #ifndef ORR_LWW_RENAMES_H
 #define ORR_LWW_RENAMES_H
 
 #include "lww/member.h"
+
+#define HELD_SIZE_MAX (4u << 20)
 
 /* True if the item was the old name of a RENAME that `marks` lacks. */
 bool orr_lww_is_renamed_beyond(const Marks *marks, const OrrVersioned *value);
@@ -20,7 +26,7 @@ bool orr_lww_is_renamed_beyond(const Marks *marks, const OrrVersioned *value);
 /* exchange.c: true if operations of the entry that this member lacks may still arrive. */
 bool orr_lww_may_arrive(const OrrLww *self, const MarkOf *entry);
 
-/* Reads the next item of a repair. If it is early, or follows such an item of its key, it goes
+/* Reads the next item of a repair. If it must wait for the rest of its slot, it goes
  * to Compare.held. Otherwise the result is false, and the reader stays where it was. */
 bool orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer);
 /* This member must not forget a later version of such a key, because the held one would then

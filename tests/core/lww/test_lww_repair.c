@@ -134,41 +134,49 @@ test_a_small_slot_brings_its_later_writes(void)
 }
 
 static void
+test_a_slot_of_many_messages_arrives_whole(void)
+{
+    watch_repair(
+        (Case){.slots = 2, .others = 2000, .value_size = 3000, .must_be_atomic = true});
+}
+
+static void
 test_a_large_slot_brings_deletes_last(void)
 {
-    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 500});
+    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 5000});
 }
 
 static void
 test_a_large_slot_brings_later_values_before_deletes(void)
 {
-    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 500, .renames_late = true});
+    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 5000, .renames_late = true});
 }
 
 static void
 test_a_slot_takes_two_requests(void)
 {
-    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 1, .rewrites = true});
+    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 1, .must_be_atomic = true});
+    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 200, .rewrites = true});
 }
 
 static void
 test_a_slot_has_too_many_differences_to_list(void)
 {
-    watch_repair((Case){.slots = 1, .others = 60000, .value_size = 1, .renames_late = true});
+    watch_repair((Case){.slots = 1, .others = 60000, .value_size = 100, .renames_late = true});
 }
 
 /* A value is safe also if its old name has been written again. */
 static void
 test_a_rewritten_name_waits_for_the_new_one(void)
 {
-    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 500, .rewrites = true});
+    watch_repair((Case){.slots = 1, .others = 2000, .value_size = 5000, .rewrites = true});
 }
 
 /* A value is safe also if it changes its name all through the repair. */
 static void
 test_a_key_is_renamed_again_and_again(void)
 {
-    Case trial = {.slots = 1, .others = 2000, .value_size = 500, .rounds = 100};
+    Case trial = {.slots = 1, .others = 2000, .value_size = 5000, .rounds = 100};
 
     watch_repair(trial);
     trial.rewrites = true;
@@ -246,6 +254,7 @@ static const Test TESTS[] = {
     TEST(test_a_member_catches_up_under_steady_writes),
     TEST(test_a_small_slot_arrives_whole),
     TEST(test_a_small_slot_brings_its_later_writes),
+    TEST(test_a_slot_of_many_messages_arrives_whole),
     TEST(test_a_large_slot_brings_deletes_last),
     TEST(test_a_large_slot_brings_later_values_before_deletes),
     TEST(test_a_rewritten_name_waits_for_the_new_one),
