@@ -373,6 +373,10 @@ orr_tracking_note_read(OrrNode *node, const OrrCommandContext *context)
     const OrrClient *client = context->client;
     const OrrTracker *tracker = client->tracker;
     const OrrCommand *command = context->command;
+    bool is_bcast = (tracker->modes & ORR_TRACKING_BCAST) != 0;
+    /* Without a majority this node may miss the next write, so its answers must not be cached.
+     */
+    bool may_be_stale = node->slots.majority_since == ORR_NEVER && !node->era.kind->merges;
     size_t few[8];
     g_autofree size_t *many = NULL;
     size_t *words = few;
@@ -380,7 +384,7 @@ orr_tracking_note_read(OrrNode *node, const OrrCommandContext *context)
 
     if ((command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_ALL_NODES)) !=
             ORR_COMMAND_READONLY ||
-        (tracker->modes & ORR_TRACKING_BCAST) != 0 ||
+        (is_bcast && !may_be_stale) ||
         ((tracker->modes & ORR_TRACKING_OPTIN) != 0 && !tracker->caching) ||
         ((tracker->modes & ORR_TRACKING_OPTOUT) != 0 && tracker->caching)) {
         return;
@@ -392,7 +396,15 @@ orr_tracking_note_read(OrrNode *node, const OrrCommandContext *context)
         (void)orr_command_keys(command, context->args, context->arg_count, many, count);
     }
     for (size_t i = 0; i < count; i++) {
-        remember(node, context->args[words[i]], client->id);
+        OrrBytes key = context->args[words[i]];
+
+        if (may_be_stale) {
+            g_autoptr(GBytes) name = g_bytes_new(key.data, key.size);
+
+            add_due(node->tracking, client->id, name);
+        } else {
+            remember(node, key, client->id);
+        }
     }
 }
 
@@ -473,10 +485,13 @@ void
 orr_tracking_answered(OrrNode *node, OrrClient *client, const OrrCommand *command)
 {
     GArray *due = node->tracking->due;
+    const OrrCommand *top =
+        command != NULL && command->parent != NULL ? command->parent : command;
 
+    /* ASKING stands between CLIENT CACHING and the read that both are meant for. */
     if (client->tracker->caching && !orr_transaction_is_open(client) &&
-        (command == NULL || command->parent == NULL ||
-         strcmp(command->parent->name, "client") != 0)) {
+        (top == NULL ||
+         (strcmp(top->name, "client") != 0 && strcmp(top->name, "asking") != 0))) {
         client->tracker->caching = false;
     }
     for (guint i = 0; i < due->len;) {

@@ -136,7 +136,38 @@ test_a_lost_majority_invalidates_all_keys(void)
     box_free(box);
 }
 
+static void
+test_a_replica_without_a_majority_invalidates_what_is_read(void)
+{
+    Box *box = rig();
+
+    for (size_t i = 0; i < box->count; i++) {
+        box_cut(box, SOURCE_REPLICA, i, i != SOURCE_REPLICA);
+    }
+    box_run(box, 7 * SECOND);
+
+    T_TRUE(g_str_has_suffix(ask(box, SOURCE_REPLICA, TRACK "READONLY\r\nGET {b}lock"),
+                            "_\r\n" LOCK_INVALIDATED));
+    box_free(box);
+}
+
+static void
+test_asking_keeps_the_choice_to_cache(void)
+{
+    Box *box = rig();
+
+    open_slot(box);
+    (void)ask(box, TARGET,
+              "HELLO 3\r\nCLIENT TRACKING ON OPTIN\r\nCLIENT CACHING YES\r\nASKING\r\nGET "
+              "{b}lock\r\nASKING\r\nGET {b}other");
+
+    T_TRUE(strstr(ask(box, TARGET, "INFO stats"), "tracking_total_keys:1\r") != NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_replica_without_a_majority_invalidates_what_is_read),
+    TEST(test_asking_keeps_the_choice_to_cache),
     TEST(test_an_open_slot_invalidates_a_missing_key),
     TEST(test_a_rollback_invalidates_at_the_target),
     TEST(test_a_lost_majority_invalidates_all_keys),
