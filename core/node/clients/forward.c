@@ -337,6 +337,7 @@ fail_part(OrrForwardPart *part)
     g_byte_array_set_size(part->answer, 0);
     g_byte_array_append(part->answer, (const guint8 *)text, (guint)strlen(text));
     part->done = true;
+    part->number = 0; /* A late answer must not follow the error as a second reply. */
     part->slots = part->owned = 0;
     part->has_moved = false;
 }

@@ -125,6 +125,25 @@ test_a_spread_hash_is_copied_and_restored(void)
     box_free(box);
 }
 
+/* The answer of node 2 comes after its link has failed, while the command waits for node 1. */
+static void
+test_a_late_answer_gives_no_second_reply(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+    OrrEvent down = {.type = ORR_EVENT_LINK,
+                     .link = {.state = ORR_LINK_DOWN, .peer = box->nodes[2].address}};
+
+    box->nodes[1].paused = true;
+    (void)box_command(box, 0, "DEL h");
+    T_EQ(box_event(box, 0, &down), ORR_OK);
+    box_run(box, 100 * ORR_NS_PER_MS);
+    box_resume(box, 1);
+    box_run(box, 100 * ORR_NS_PER_MS);
+
+    T_STR_EQ(box->reply->str, "-IOERR error or timeout waiting for another node\r\n");
+    box_free(box);
+}
+
 /* The owner finds the first write in its socket when its pause ends. */
 static void
 test_a_write_does_not_run_after_its_timeout(void)
@@ -550,6 +569,7 @@ static const Test tests[] = {
     TEST(test_a_command_meets_a_question_that_ends),
     TEST(test_large_fields_are_forwarded_or_refused),
     TEST(test_a_spread_hash_is_copied_and_restored),
+    TEST(test_a_late_answer_gives_no_second_reply),
     TEST(test_a_write_does_not_run_after_its_timeout),
     TEST(test_strings_are_copied_beside_spread_hashes),
 };
