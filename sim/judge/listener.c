@@ -155,6 +155,7 @@ const SimListener sim_judge_listener = {
     .on_gone = sim_judge_on_gone,
     .on_wiped = on_wiped,
     .on_unstored = on_unstored,
+    .on_request = sim_model_on_request,
     .on_answer = sim_model_on_answer,
     .on_call = sim_judge_on_call,
     .on_script_reply = sim_script_on_reply,

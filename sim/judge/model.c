@@ -331,6 +331,7 @@ sim_model_new(SimWorld *world)
         .by_id = g_hash_table_new(g_str_hash, g_str_equal),
         .keys = g_ptr_array_new_with_free_func(free_key),
         .writes = g_ptr_array_new(),
+        .requests = g_hash_table_new_full(NULL, NULL, NULL, g_free),
         .budgets = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL),
         .peaks = g_array_new(FALSE, FALSE, sizeof(ModelPeak)),
         .answers = g_array_new(FALSE, FALSE, sizeof(ModelAnswer)),
@@ -369,6 +370,7 @@ sim_model_free(SimModel *model)
     g_ptr_array_unref(model->keys);
     g_ptr_array_unref(model->writes);
     g_array_unref(model->peaks);
+    g_hash_table_unref(model->requests);
     g_hash_table_unref(model->budgets);
     g_array_unref(model->answers);
     g_free(model->run.operands);

@@ -39,6 +39,7 @@ void sim_model_on_trace(SimHost *host, const OrrTrace *trace);
 void sim_model_on_second(SimWorld *world);
 /* The node has added this entry to its list of conflicts. */
 void sim_model_on_conflict(SimHost *host, const OrrConflict *conflict);
+void sim_model_on_request(SimWorld *world, size_t op, const OrrBytes *args, size_t arg_count);
 /* A client has got this reply over a connection to the operation at `op` in the history. The
  * reply is empty if the client has kept only a part of it. */
 void sim_model_on_answer(SimWorld *world, size_t op, SimConnection connection, OrrBytes reply);

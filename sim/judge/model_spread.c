@@ -1,8 +1,11 @@
-/* model_spread.c - judges a node's share of COPY and RESTORE under `hash-slot-by: field`.
+/* model_spread.c - judges commands on a whole hash under `hash-slot-by: field`.
  *
- * The node replaces the target in all slots that it serves. The model takes that for one write
- * to each part of the target. */
+ * With COPY and RESTORE a node replaces the target in all slots that it serves. The model takes
+ * that for one write to each part of the target. Each command that succeeds must have reached
+ * all parts that existed while it ran. */
 #include "model_state.h"
+
+#include "judge.h"
 
 #include <orrery/slotmap.h>
 
@@ -118,6 +121,7 @@ read_part(ModelSight sight, Part *part)
     if (part->is_certain) {
         sim_model_check(&sight);
     }
+    sim_model_note_reached(&sight);
     part->is_certain &=
         orr_slotmap_get(sim_host_slotmap(host), part->key->slot).state != ORR_SLOT_MIGRATING;
     return true;
@@ -188,5 +192,124 @@ sim_model_spread_after(ModelHost *host, const OrrTapCommand *command, bool has_r
     if (has_run) {
         sim_model_delete_other_parts(host,
                                      sim_model_key(host, command->args[command->last_key]));
+    }
+}
+
+/* ---- commands that must reach all parts */
+
+typedef struct Request {
+    const char *command;
+    char name[];
+} Request;
+
+void
+sim_model_on_request(SimWorld *world, size_t op, const OrrBytes *args, size_t arg_count)
+{
+    static const char *const COMMANDS[] = {"COPY",    "DEL",     "HGETALL", "PERSIST",
+                                           "PEXPIRE", "RESTORE", "UNLINK"};
+    SimModel *model = sim_model_of(world);
+
+    for (size_t i = 0; model != NULL && model->has_parts && i < G_N_ELEMENTS(COMMANDS); i++) {
+        size_t place = strcmp(COMMANDS[i], "COPY") == 0 ? 2 : 1;
+
+        if (orr_bytes_equal(args[0], orr_bytes_of_string(COMMANDS[i])) && place < arg_count) {
+            Request *request = g_malloc0(sizeof *request + args[place].size + 1);
+
+            request->command = COMMANDS[i];
+            memcpy(request->name, args[place].data, args[place].size);
+            g_hash_table_insert(model->requests, GSIZE_TO_POINTER(op + 1), request);
+        }
+    }
+}
+
+void
+sim_model_note_reached(const ModelSight *sight)
+{
+    const SimModel *model = sight->host->model;
+
+    if (model->has_parts && sim_model_is_result(model, sight->key->tip, sight->found)) {
+        sight->key->reached_ns = model->world->now_ns;
+    }
+}
+
+/* True if the node serves the last write of the part, and was no replica during the call. */
+static bool
+serves_tip(const ModelHost *host, const ModelKey *part, const SimCall *call, ModelDraft *found)
+{
+    const SimWorld *world = host->model->world;
+    ModelDraft visible;
+
+    if (!sim_host_runs(host->host) || !host->host->view.serving ||
+        host->host->spec->cluster != part->cluster || orr_node_lww(host->host->node) != NULL ||
+        !sim_model_read(host->host, part, found, NULL) ||
+        !sim_model_same(&found->data, &part->tip->after, 0)) {
+        return false;
+    }
+    sim_model_draft(&visible, &found->data);
+    sim_model_expire(&visible.data, sim_model_peak_ms(host->model, call->invoked_ns));
+    return visible.data.count > 0 &&
+           !sim_judge_was_promoted(world, host->host->index, call->invoked_ns, world->now_ns) &&
+           (sim_model_answers_for(host->host, part, &found->data) ||
+            orr_slotmap_get(sim_host_slotmap(host->host), part->slot).state ==
+                ORR_SLOT_IMPORTING);
+}
+
+static void
+check_part_reached(SimModel *model, ModelKey *part, const SimCall *call, const char *command)
+{
+    ModelDraft found;
+
+    if (part->is_ignored || part->merges || part->tip->at_ns >= call->invoked_ns ||
+        part->reached_ns >= call->invoked_ns) {
+        return;
+    }
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        ModelHost *host = &model->hosts[i];
+
+        if (serves_tip(host, part, call, &found)) {
+            ModelSight sight = {host, part, &found.data, .now_ms = sim_model_clock(host->host),
+                                .moment = "the answer"};
+
+            sim_model_fail(&sight, "a command misses a part",
+                           "expected the %s of %.3f s to reach it", command,
+                           sim_model_seconds(model, call->invoked_ns));
+        }
+    }
+}
+
+/* A reply of another type belongs to another command of the connection. */
+static const char *
+reply_types(const char *command)
+{
+    return strcmp(command, "HGETALL") == 0 ? "*%" : strcmp(command, "RESTORE") == 0 ? "+" : ":";
+}
+
+void
+sim_model_check_reach(SimModel *model, size_t op, OrrBytes reply)
+{
+    const SimCall *call = sim_history_at(model->world->history, op);
+    const Request *request = g_hash_table_lookup(model->requests, GSIZE_TO_POINTER(op + 1));
+
+    /* The model does not know which of several clusters a client has asked. */
+    if (request == NULL || model->world->scenario->cluster_count > 1 || reply.size == 0 ||
+        reply.data[0] == '-' ||
+        (strcmp(request->command, "COPY") == 0 && reply.data[1] == '0')) {
+        return;
+    }
+    if (strchr(reply_types(request->command), reply.data[0]) == NULL) {
+        g_autofree char *note = g_strdup_printf(
+            "no node gave this answer: %s %s at %.3f s got a reply of the type '%c'",
+            request->command, request->name, sim_model_seconds(model, model->world->now_ns),
+            reply.data[0]);
+
+        sim_model_report(model, note);
+        return;
+    }
+    for (guint i = 0; i < model->keys->len; i++) {
+        ModelKey *part = g_ptr_array_index(model->keys, i);
+
+        if (orr_bytes_equal(part->name, orr_bytes_of_string(request->name))) {
+            check_part_reached(model, part, call, request->command);
+        }
     }
 }

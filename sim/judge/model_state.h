@@ -179,6 +179,7 @@ struct ModelKey {
     bool has_async_rest; /* A member that is down may still bring writes from before lww. */
     GPtrArray *writes;   /* of ModelWrite, in order of time */
     ModelWrite *tip;     /* async: the write whose result a primary must have */
+    OrrTime reached_ns;  /* A command last found the result of `tip` at this time. */
     uint32_t seen_at;    /* the primary that had the key last, */
     uint32_t seen_in;    /* and its ModelHost.term then */
     /* model_lww.c */
@@ -317,8 +318,9 @@ struct SimModel {
     GArray *answers;       /* of ModelAnswer, in order of time */
     ModelRun run;          /* of the command that a node executes now */
     GArray *flushed;       /* of ModelFlushed, while a node executes a flush; or NULL */
-    GArray *replaced;    /* of model_spread.c, while a node executes such a command; or NULL */
-    GHashTable *budgets; /* of model_warm.c, by connection; looked up, never walked */
+    GArray *replaced;     /* of model_spread.c, while a node executes such a command; or NULL */
+    GHashTable *requests; /* of model_spread.c, by operation; looked up, never walked */
+    GHashTable *budgets;  /* of model_warm.c, by connection; looked up, never walked */
     uint64_t memory_before; /* the command of `run` */
     bool knows_command;
     guint exec_first; /* the number of writes before the transaction that runs now */
@@ -395,6 +397,9 @@ void sim_model_delete_other_parts(ModelHost *host, const ModelKey *key);
 
 void sim_model_spread_before(ModelHost *host, const OrrTapCommand *command);
 void sim_model_spread_after(ModelHost *host, const OrrTapCommand *command, bool has_run);
+void sim_model_note_reached(const ModelSight *sight);
+/* Fails if a command on a whole hash has succeeded without reaching one of its parts. */
+void sim_model_check_reach(SimModel *model, size_t op, OrrBytes reply);
 
 /* ---- model_flush.c */
 

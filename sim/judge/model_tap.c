@@ -322,6 +322,7 @@ on_before(void *context, const OrrTapCommand *command)
         ModelSight sight = sight_of(host, command, &run->operands[i]);
 
         sim_model_check(&sight);
+        sim_model_note_reached(&sight);
     }
 }
 
@@ -611,6 +612,9 @@ sim_model_on_answer(SimWorld *world, size_t op, SimConnection connection, OrrByt
     const SimCall *call = sim_history_at(world->history, op);
     ModelAnswer *answer = model != NULL ? find_answer(model, call, connection, reply) : NULL;
 
+    if (model != NULL) {
+        sim_model_check_reach(model, op, reply);
+    }
     if (answer != NULL) {
         answer->is_taken = true;
         for (guint i = answer->first_write; i < answer->end_write; i++) {

@@ -9,6 +9,7 @@
  * it. The history has the time and the outcome of each operation; model.h judges the answers.
  */
 #include "client_state.h"
+#include "listener.h"
 
 #include "data/rdb.h"
 
@@ -281,6 +282,8 @@ sim_family_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
         return send_transaction(world, &request, key, id);
     }
     add_commands(&request, text);
+    world->listener->on_request(world, request.op, request.words[0],
+                                request.commands[0].arg_count);
     request.commands[0].id = id;
     request.commands[0].by_replica =
         only_reads(text) && world->clients->fleets[client->fleet].spec->read_replicas;

@@ -47,6 +47,8 @@ struct SimListener {
     /* The program has broken one of the rules that hold for all programs. The run ends. */
     void (*on_app_failure)(SimWorld *world, SimSentenceKind rule, const char *note);
 
+    /* A client sends this command of a family as the operation at `op` in the history. */
+    void (*on_request)(SimWorld *world, size_t op, const OrrBytes *args, size_t arg_count);
     /* A client has a reply to the operation at `op` in the history. The reply is empty if the
      * client has kept only a part of it. */
     void (*on_answer)(SimWorld *world, size_t op, SimConnection connection, OrrBytes reply);
