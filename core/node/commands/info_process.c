@@ -16,16 +16,17 @@ add_times(OrrInfo *info)
     orr_info_number(info, "uptime_in_days", (uint64_t)(up_ns / ORR_NS_PER_S / 86400));
 }
 
-/* Another one for each life of a node. */
+/* Each start has another run id. The seed tells apart two first starts with a configured id. */
 static void
 add_run_id(OrrInfo *info)
 {
-    char name[ORR_ID_HEX_SIZE + 32];
+    char name[ORR_ID_HEX_SIZE + 48];
     char text[ORR_ID_HEX_SIZE + 1];
     OrrId id;
 
     orr_id_format(&info->node->sender.self, text);
-    g_snprintf(name, sizeof name, "%s %" G_GUINT64_FORMAT, text, info->node->boot.count);
+    g_snprintf(name, sizeof name, "%s %" G_GUINT64_FORMAT " %" G_GUINT64_FORMAT, text,
+               info->node->boot.count, info->node->config.seed);
     id = orr_id_of_name(orr_bytes_of_string(name));
     orr_id_format(&id, text);
     orr_info_text(info, "run_id", text);

@@ -242,7 +242,40 @@ test_connections_are_set_up_while_loading(void)
     box_free(box);
 }
 
+static char *
+run_id_of(Box *box)
+{
+    const char *line = strstr(box_command(box, 0, "INFO server"), "run_id:");
+
+    T_REQUIRE(line != NULL);
+    return g_strndup(line, strcspn(line, "\r"));
+}
+
+/* Tools notice by the run id that a node with a configured id has restarted without its keys.
+ */
+static void
+test_a_start_without_files_has_a_new_run_id(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(1, 0, &settings);
+    g_autofree char *first = NULL;
+    g_autofree char *second = NULL;
+
+    box_boot_all(box);
+    box_run(box, ORR_NS_PER_S);
+    first = run_id_of(box);
+    box_kill(box, 0);
+    box_wipe(box, 0, false);
+    box_boot(box, 0);
+    box_run(box, ORR_NS_PER_S);
+    second = run_id_of(box);
+
+    T_TRUE(strcmp(first, second) != 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_start_without_files_has_a_new_run_id),
     TEST(test_watch_across_the_end_of_loading),
     TEST(test_connections_are_set_up_while_loading),
     TEST(test_transaction_across_the_end_of_loading),
