@@ -117,7 +117,8 @@ does not start with the other value.
 A client can send *HSET users alice 1* to any node, which forwards it to the owner of _alice_. Commands on all fields or on
 fields of several slots (*HGETALL*, *HLEN*, *HSCAN*; *HSET*, *HMGET* and *HDEL* of many fields), and *DEL*, *EXISTS*, *TOUCH*, *TYPE*,
 *TTL*, *EXPIRE*, *PERSIST*, *DUMP*, *RESTORE* and *COPY* are sent to all shards. They cost a message to each shard, also for
-strings. With _spread-commands: refuse_ they are refused.
+strings. With _spread-commands: refuse_ the commands for hashes are refused. The others then ask only the node of the key's name: it refuses
+them if it has fields of that hash, and otherwise finds no key, so *DEL* answers 0 and leaves the hash.
 
 These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. If a
 shard fails or refuses (OOM, NOREPLICAS), the client gets its error, the other shards may have run the command, and it can be repeated. Each part of

@@ -208,8 +208,10 @@ sim_model_on_request(SimWorld *world, size_t op, const OrrBytes *args, size_t ar
     static const char *const COMMANDS[] = {"COPY",    "DEL",     "HGETALL", "PERSIST",
                                            "PEXPIRE", "RESTORE", "UNLINK"};
     SimModel *model = sim_model_of(world);
+    bool gathers = model != NULL && model->has_parts &&
+                   world->scenario->settings.spread_commands == ORR_SPREAD_GATHER;
 
-    for (size_t i = 0; model != NULL && model->has_parts && i < G_N_ELEMENTS(COMMANDS); i++) {
+    for (size_t i = 0; gathers && i < G_N_ELEMENTS(COMMANDS); i++) {
         size_t place = strcmp(COMMANDS[i], "COPY") == 0 ? 2 : 1;
 
         if (orr_bytes_equal(args[0], orr_bytes_of_string(COMMANDS[i])) && place < arg_count) {
