@@ -96,8 +96,7 @@ end(OrrLww *self, Peer *peer, bool done)
     g_array_append_val(compare->history, compare->sync);
     g_free(g_array_steal(compare->received, NULL));
     g_free(g_byte_array_steal(compare->postponed, NULL));
-    orr_lww_clear_held(self);
-    compare->large_slot = 0;
+    orr_lww_drop_held(self, done);
     orr_lww_plan_background(self);
 }
 
@@ -448,7 +447,7 @@ end_slot(OrrLww *self, const OrrLwwReader *next, const Source *source)
     return status;
 }
 
-/* A slot that has outgrown HELD_SIZE_MAX keeps only its early keys held. */
+/* A slot that has outgrown the limits keeps only its early keys held. */
 static OrrStatus
 limit_held(OrrLww *self, Peer *peer, const Source *source)
 {
@@ -457,7 +456,8 @@ limit_held(OrrLww *self, Peer *peer, const Source *source)
     g_autofree uint8_t *bytes = NULL;
     OrrStatus status = ORR_OK;
 
-    if (held.rest.size <= HELD_SIZE_MAX || compare->large_slot == next_slot(held) + 1u) {
+    if ((held.rest.size <= HELD_SIZE_MAX && compare->held_count <= HELD_ITEMS_MAX) ||
+        compare->large_slot == next_slot(held) + 1u) {
         return ORR_OK;
     }
     compare->large_slot = next_slot(held) + 1u;

@@ -190,8 +190,10 @@ typedef struct Compare {
     GByteArray *postponed; /* as in Source */
     GByteArray *held;      /* These items wait for the rest of their slot (renames.h). */
     GHashTable *held_keys; /* It has hashes of their keys. */
-    uint32_t large_slot;   /* This slot, plus one, has had too many items to hold; or 0. */
-    GArray *history;       /* of OrrLwwSync */
+    size_t held_count;
+    uint32_t broken_slot; /* The last comparison broke off in this slot, plus one; or 0. */
+    uint32_t large_slot;  /* This slot, plus one, is merged as its items come; or 0. */
+    GArray *history;      /* of OrrLwwSync */
 } Compare;
 
 struct OrrLww {

@@ -97,6 +97,7 @@ orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer)
     orr_put_raw(self->compare.held,
                 orr_bytes(reader->rest.data, reader->rest.size - after.rest.size));
     g_hash_table_add(self->compare.held_keys, hash_of(name.key));
+    self->compare.held_count++;
     *reader = after;
     return true;
 }
@@ -106,4 +107,22 @@ orr_lww_clear_held(OrrLww *self)
 {
     g_free(g_byte_array_steal(self->compare.held, NULL));
     g_hash_table_remove_all(self->compare.held_keys);
+    self->compare.held_count = 0;
+}
+
+void
+orr_lww_drop_held(OrrLww *self, bool is_done)
+{
+    Compare *compare = &self->compare;
+    OrrLwwReader held = {.rest = orr_lww_bytes(compare->held)};
+
+    if (is_done) {
+        compare->large_slot = compare->broken_slot = 0;
+    } else if (held.rest.size > 0) {
+        uint32_t slot = orr_get_name(&held).slot + 1u;
+
+        compare->large_slot = slot == compare->broken_slot ? slot : compare->large_slot;
+        compare->broken_slot = slot;
+    }
+    orr_lww_clear_held(self);
 }

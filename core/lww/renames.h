@@ -9,9 +9,9 @@
  *     an export   is not merged. The host waits for the stream, or for a repair
  *     a repair    holds the early keys of a slot back until the rest of that slot has arrived
  *
- * A repair holds all other items of that slot back, too, up to HELD_SIZE_MAX. Clients then see
- * no part of a transaction or of a renamed hash. A cache does not, because it cannot evict held
- * keys.
+ * A repair holds all other items of that slot back, too, up to the limits below. Clients then
+ * see no part of a transaction or of a renamed hash. A cache does not, because it cannot evict
+ * held keys.
  */
 #ifndef ORR_LWW_RENAMES_H
 #define ORR_LWW_RENAMES_H
@@ -19,6 +19,9 @@
 #include "lww/member.h"
 
 #define HELD_SIZE_MAX (4u << 20)
+#define HELD_ITEMS_MAX                                                                         \
+    16384u /* The member merges them in one step, for which clients wait.                      \
+            */
 
 /* True if the item was the old name of a RENAME that `marks` lacks. */
 bool orr_lww_is_renamed_beyond(const Marks *marks, const OrrVersioned *value);
@@ -33,5 +36,8 @@ bool orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer);
  * take its place. */
 bool orr_lww_is_held(const OrrLww *self, OrrBytes key);
 void orr_lww_clear_held(OrrLww *self);
+/* A comparison has ended. If it is the second that broke off in one slot, the next holds only
+ * the early keys of that slot, and so makes progress over a link that keeps failing. */
+void orr_lww_drop_held(OrrLww *self, bool is_done);
 
 #endif

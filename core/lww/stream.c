@@ -373,7 +373,10 @@ orr_lww_on_operations(OrrLww *self, Peer *peer, OrrLwwReader *reader)
     OrrStatus status = ORR_OK;
 
     seen.mark = orr_marks_get(self->seen, &peer->id, peer->incarnation);
-    if (after > seen.mark || lww_is_outdated(self, peer->seen, self->floor) ||
+    /* The operations of a peer that has restarted must not overtake those from before. */
+    if (after > seen.mark ||
+        !orr_lww_has_earlier(self, peer->seen, &peer->id, peer->incarnation) ||
+        lww_is_outdated(self, peer->seen, self->floor) ||
         lww_has_stale_operations(self, peer) || lww_is_below_floor(self, peer) ||
         lww_fetches_rebuild(self)) {
         peer->ignored = true;

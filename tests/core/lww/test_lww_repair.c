@@ -155,14 +155,13 @@ test_a_large_slot_brings_later_values_before_deletes(void)
 static void
 test_a_slot_takes_two_requests(void)
 {
-    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 1, .must_be_atomic = true});
-    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 200, .rewrites = true});
+    watch_repair((Case){.slots = 1, .others = 35000, .value_size = 1, .rewrites = true});
 }
 
 static void
 test_a_slot_has_too_many_differences_to_list(void)
 {
-    watch_repair((Case){.slots = 1, .others = 60000, .value_size = 100, .renames_late = true});
+    watch_repair((Case){.slots = 1, .others = 60000, .value_size = 1, .renames_late = true});
 }
 
 /* A value is safe also if its old name has been written again. */
@@ -181,6 +180,74 @@ test_a_key_is_renamed_again_and_again(void)
     watch_repair(trial);
     trial.rewrites = true;
     watch_repair(trial);
+}
+
+/* Member 1 misses `count` values of 3,000 bytes in one slot, whose repair takes seconds. */
+static void
+miss_values(Rig *rig, unsigned count)
+{
+    g_autofree char *value = g_strnfill(3000, 'x');
+
+    rig_cut(rig, 1, true);
+    for (unsigned i = 0; i < count; i++) {
+        rig_set(rig, 0, key_of(&(Case){.slots = 1}, "other", i), value);
+    }
+}
+
+static void
+test_a_slot_arrives_over_a_link_that_keeps_failing(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig.config.backlog_size = 0;
+    rig.config.compare_bytes_per_s = 200000;
+    rig_restart_all(&rig);
+    rig_run(&rig, 5 * S);
+    miss_values(&rig, 1000);
+    for (unsigned i = 0; i < 20 && !rig_is_equal(&rig); i++) {
+        rig_run(&rig, 10 * S);
+        rig_cut(&rig, 1, false);
+        rig_run(&rig, 5 * S);
+        rig_cut(&rig, 1, true);
+    }
+
+    T_TRUE(rig_is_equal(&rig));
+    rig_clear(&rig);
+}
+
+/* The restart empties the backlog, so the RENAME comes by a repair, and the SET by the stream.
+ */
+static void
+test_a_restarted_writer_does_not_overtake_its_repair(void)
+{
+    unsigned lost = 0;
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig.config.compare_bytes_per_s = 200000;
+    rig_restart_all(&rig);
+    rig_set(&rig, 0, "{0}old", "v");
+    rig_run(&rig, 5 * S);
+    miss_values(&rig, 200);
+    rig_set(&rig, 0, "{0}new", "v");
+    orr_lww_set_renaming(rig.members[0].lww, true);
+    rig_set(&rig, 0, "{0}old", NULL);
+    orr_lww_set_renaming(rig.members[0].lww, false);
+    rig_run(&rig, S);
+    rig_sync(&rig.members[0]);
+    rig_crash(&rig, 0, false);
+    rig_cut(&rig, 1, false);
+    rig_set(&rig, 0, "{0}old", "next");
+    for (OrrTime end = rig.now_ns + 30 * S; rig.now_ns < end && !rig_is_equal(&rig);) {
+        rig_run(&rig, rig.tick_ns);
+        lost += *rig_hget(&rig, 1, "{0}old", NULL) != 'v' &&
+                *rig_hget(&rig, 1, "{0}new", NULL) != 'v';
+    }
+
+    T_EQ(lost, 0);
+    T_TRUE(rig_is_equal(&rig));
+    rig_clear(&rig);
 }
 
 /* The writes during each comparison exceed the backlog. The member catches up all the same. */
@@ -252,6 +319,8 @@ test_the_source_drops_a_delete_during_a_comparison(void)
 static const Test TESTS[] = {
     TEST(test_the_source_drops_a_delete_during_a_comparison),
     TEST(test_a_member_catches_up_under_steady_writes),
+    TEST(test_a_slot_arrives_over_a_link_that_keeps_failing),
+    TEST(test_a_restarted_writer_does_not_overtake_its_repair),
     TEST(test_a_small_slot_arrives_whole),
     TEST(test_a_small_slot_brings_its_later_writes),
     TEST(test_a_slot_of_many_messages_arrives_whole),
