@@ -461,7 +461,61 @@ def survives(primaries, replica, promote):
     check(set(found) == set(wanted) and said["reloaded"] > 0, "and loads again what was lost", (len(found), said))
 
 
+def after_flush(process, node):
+    node.ask("FLUSHALL")
+    process.send_signal(signal.SIGCONT)
+    return outcome(process)
+
+
+def tagged(count):
+    return save("".join(f"{{b}}{n},1\n" for n in range(count)), "tagged")
+
+
+def move_slot(giver, taker):
+    words = ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot_of("b"), slot_of("b"), "NODE", taker.ask("CLUSTER", "MYID")]
+    need(lambda: giver.ask(*words) == b"OK", "a move begins")
+    need(lambda: giver.says("MOVED", "GET", "b") and taker.ask("GET", "b") is None, "and ends")
+
+
+def follows_keys_to_another_primary():
+    """The owner of the slot stays healthy, and the other primary loses the slot's keys."""
+    owner, other = Cluster("orreryd", [1, 1]).servers
+    path = tagged(1500)
+    process = paused(owner, path)
+    move_slot(owner, other)
+    other.ask("FLUSHALL")
+    move_slot(other, owner)
+    process.send_signal(signal.SIGCONT)
+    has(outcome(process), "a slot returns without its keys", code=0, missing=0, loaded=1500, existing=0)
+    check(owner.ask("DBSIZE") == 1500, "and is loaded again")
+    owner.ask("FLUSHALL")
+    other.ask("CLUSTER", "SETSLOT", slot_of("b"), "IMPORTING", owner.ask("CLUSTER", "MYID"))
+    owner.ask("CLUSTER", "SETSLOT", slot_of("b"), "MIGRATING", other.ask("CLUSTER", "MYID"))
+    said = after_flush(paused(other, path, "--keep-journal"), other)
+    has(said, "a primary loses the keys of a slot that it imports", code=0, missing=0, loaded=1500, existing=0)
+    check(other.ask("DBSIZE") == 1500 and said["reloaded"] > 500, "and gets them again", said)
+    size = other.ask("DBSIZE")
+    undoing = begin(owner, path, "--rollback", *SLOWLY, "--keys-per-second", 1000)
+    need(lambda: other.ask("DBSIZE") < size - 100, "the rollback begins")
+    undoing.send_signal(signal.SIGSTOP)
+    other.ask("FLUSHALL")
+    connection = Connection(other.port)
+    connection.ask("ASKING")
+    check(connection.ask("SET", "{b}0", 1) == b"OK", "a key returns, as after a failover that loses its delete")
+    undoing.send_signal(signal.SIGCONT)
+    check(outcome(undoing)["code"] == 0 and other.ask("DBSIZE") == 0, "a rollback deletes it again")
+
+
+def spares_healthy_shards():
+    first, second = Cluster("orreryd", [1, 1]).servers
+    process = paused(first, tagged(1500))
+    first.ask("DEL", "{b}0")
+    has(after_flush(process, second), "without a move, a delete outlives the flush of another shard", code=0, reloaded=0)
+
+
 def on_orreryd():
+    follows_keys_to_another_primary()
+    spares_healthy_shards()
     cluster = Cluster("orreryd", [2, 2])
     primaries = [shard[0] for shard in cluster.shards]
     resumes_and_rolls_back(primaries)

@@ -50,6 +50,35 @@ stamp_moves(SimServers *servers)
     return epoch + moves;
 }
 
+uint64_t
+sim_scan_check_moves(SimServers *servers, bool *is_open)
+{
+    static const char *const ROWS[] = {
+        "cmdstat_cluster|setslot", "cmdstat_cluster|migrateslots", "cmdstat_cluster|migration"};
+    uint64_t moves = 0;
+
+    for (guint i = 0; i < servers->all->len; i++) {
+        SimServer *server = sim_server(servers, i);
+
+        if (!server->is_primary) {
+            continue;
+        }
+
+        const char *nodes =
+            sim_answer_string(sim_servers_call(servers, server, "CLUSTER NODES"));
+
+        *is_open |= strstr(nodes, "-<-") != NULL || strstr(nodes, "->-") != NULL;
+
+        const SimAnswer *info = sim_servers_call(servers, server, "INFO all");
+
+        moves += sim_answer_info_number(info, "orrery_keys_moved_in");
+        for (size_t k = 0; k < G_N_ELEMENTS(ROWS); k++) {
+            moves += count_calls(info, ROWS[k]);
+        }
+    }
+    return moves;
+}
+
 /* ---- members of lww */
 
 /* The primary waits a moment for the writes of the token, and then answers TRYAGAIN. */

@@ -364,13 +364,12 @@ judge_losses(Run *self)
                         g_strdup("the source has restarted, failed over or was flushed, and "
                                  "lacks keys that it had; run again when it has them back"));
     }
-    if (warm->status->shaken_slots > 0) {
+    if (warm->is_shaken) {
         g_ptr_array_add(warm->notes,
                         g_strdup("a primary was flushed, has failed or has changed during the "
                                  "comparison, so loaded keys may be lost; run again"));
     }
-    if (missing > warm->compared / 2 || self->source_has_lost_keys ||
-        warm->status->shaken_slots > 0) {
+    if (missing > warm->compared / 2 || self->source_has_lost_keys || warm->is_shaken) {
         self->result = "incomplete";
         warm->journal->head.position = 0;
         (void)sim_journal_save_head(warm->journal, &warm->error);
@@ -459,16 +458,16 @@ work(Run *self)
         return;
     }
 
-    const OrrWarmCounts *counts = &warm->status->counts;
-    uint64_t failed = counts->failed;
+    const OrrWarmCounts counts = sim_warm_counts(warm);
 
     self->rolls_back |= warm->copies_differ > 0 ||
-                        (has(self, "strict") && counts->different + counts->missing > 0);
+                        (has(self, "strict") && counts.different + counts.missing > 0);
     if (!self->rolls_back) {
-        self->result = counts->no_room + failed + warm->unread > 0 ? "incomplete" : "done";
+        self->result =
+            counts.no_room + counts.failed + warm->unread > 0 ? "incomplete" : "done";
         judge_losses(self);
     } else if (sim_warm_roll_back(warm)) {
-        self->result = counts->failed > failed ? "failed" : "rolled back";
+        self->result = sim_warm_counts(warm).failed > counts.failed ? "failed" : "rolled back";
     }
 }
 
@@ -501,7 +500,7 @@ static void
 add_counts(const Run *self, GString *text, GString *json)
 {
     const SimWarm *warm = &self->warm;
-    const OrrWarmCounts *counts = &warm->status->counts;
+    const OrrWarmCounts counts = sim_warm_counts(warm);
     const struct {
         const char *name;
         uint64_t count;
@@ -509,23 +508,23 @@ add_counts(const Run *self, GString *text, GString *json)
     } rows[] = {
         {"entries", warm->entries, "entries in the source"},
         {"resumed", warm->resumed, "finished by an earlier run"},
-        {"loaded", counts->loaded + warm->by_values, "loaded"},
-        {"loaded_bytes", counts->loaded_bytes, NULL},
+        {"loaded", counts.loaded + warm->by_values, "loaded"},
+        {"loaded_bytes", counts.loaded_bytes, NULL},
         {"by_values", warm->by_values, NULL},
-        {"existing", counts->existing, "kept: the cluster had the key"},
-        {"unsure", counts->unsure, "found in the cluster after a write got no answer"},
-        {"expired", counts->expired + warm->gone, "expired or gone at the source"},
-        {"no_room", counts->no_room, "left out: no room below 90 % of maxmemory"},
-        {"failed", counts->failed + warm->unread, "failed"},
-        {"reloaded", counts->reloaded, "loaded again after a failure or a flush"},
-        {"retries", counts->retries, NULL},
+        {"existing", counts.existing, "kept: the cluster had the key"},
+        {"unsure", counts.unsure, "found in the cluster after a write got no answer"},
+        {"expired", counts.expired + warm->gone, "expired or gone at the source"},
+        {"no_room", counts.no_room, "left out: no room below 90 % of maxmemory"},
+        {"failed", counts.failed + warm->unread, "failed"},
+        {"reloaded", counts.reloaded, "loaded again after a failure or a flush"},
+        {"retries", counts.retries, NULL},
         {"compared", warm->compared, "compared"},
         {"replicas", warm->replicas, "replicas took part in that"},
-        {"changed", counts->different, "of them have another value by now"},
-        {"missing", counts->missing, "of them are gone by now"},
+        {"changed", counts.different, "of them have another value by now"},
+        {"missing", counts.missing, "of them are gone by now"},
         {"copies_differ", warm->copies_differ, "of them differ between the copies of a shard"},
-        {"rolled_back", counts->undone, "rolled back"},
-        {"stayed", counts->changed, "stay: they have changed since they were loaded"},
+        {"rolled_back", counts.undone, "rolled back"},
+        {"stayed", counts.changed, "stay: they have changed since they were loaded"},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
@@ -536,7 +535,7 @@ add_counts(const Run *self, GString *text, GString *json)
                                    rows[i].text);
         }
     }
-    if (counts->failed + warm->unread > 0) {
+    if (counts.failed + warm->unread > 0) {
         g_autoptr(GString) reason = g_string_new(warm->unread > 0 ? warm->reason->str : "");
 
         if (warm->unread == 0) {

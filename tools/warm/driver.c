@@ -1,5 +1,6 @@
 /* Performs the effects of the machine, and keeps the pace. */
 #include "cli/fault.h"
+#include "remote/scan_check.h"
 #include "warm.h"
 
 #define WAIT_MAX_NS (10 * ORR_NS_PER_MS)
@@ -157,6 +158,38 @@ wait_while(SimWarm *self, OrrWarmState state)
     return good;
 }
 
+static void
+survey(SimWarm *self)
+{
+    self->survey = (SimWarmSurvey){0};
+    if (self->walk->servers->standalone) {
+        return;
+    }
+    sim_walk_renew(self->walk);
+
+    SimServers *servers = self->walk->servers;
+
+    self->survey.moves = sim_scan_check_moves(servers, &self->survey.has_open_slot);
+    for (guint i = 0; i < servers->all->len; i++) {
+        SimServer *server = sim_server(servers, i);
+
+        self->survey.stamp += server->is_primary ? sim_copy_stamp(servers, server, true) : 0;
+    }
+}
+
+/* The machine repeats only the slots that a failed primary owned. If slots were moving, that
+ * primary may have had keys of any other slot, too. */
+static bool
+may_any_slot_be_shaken(SimWarm *self)
+{
+    SimWarmSurvey before = self->survey;
+
+    survey(self);
+    return (self->status->shaken_slots > 0 || self->survey.stamp != before.stamp) &&
+           (before.has_open_slot || self->survey.has_open_slot ||
+            self->survey.moves != before.moves);
+}
+
 bool
 sim_warm_start(SimWarm *warm)
 {
@@ -174,6 +207,9 @@ sim_warm_start(SimWarm *warm)
     bool good = wait_while(warm, ORR_WARM_SURVEYS);
 
     sim_walk_use_windows(warm->walk, true);
+    if (good) {
+        survey(warm);
+    }
     return good;
 }
 
@@ -258,28 +294,73 @@ sim_warm_drain(SimWarm *warm)
     return good;
 }
 
+OrrWarmCounts
+sim_warm_counts(const SimWarm *warm)
+{
+    OrrWarmCounts counts = warm->status->counts;
+
+    counts.reloaded += warm->surplus.loaded;
+    counts.loaded -= warm->surplus.loaded;
+    counts.loaded_bytes -= warm->surplus.loaded_bytes;
+    counts.existing -= warm->surplus.existing;
+    counts.unsure -= warm->surplus.unsure;
+    counts.expired -= warm->surplus.expired;
+    counts.changed -= warm->surplus.changed;
+    counts.no_room -= warm->surplus.no_room;
+    counts.failed -= warm->surplus.failed;
+    return counts;
+}
+
+/* The machine counts a pass that `repeats_all` slots like a first one. */
+static bool
+run_pass(SimWarm *self, bool (*pass)(SimWarm *warm), bool repeats_all)
+{
+    const OrrWarmCounts *counts = &self->status->counts;
+    const OrrWarmCounts before = *counts;
+    bool good = pass(self);
+
+    if (good) {
+        orr_warm_end(self->machine, sim_warm_now());
+        good = wait_while(self, ORR_WARM_ENDS);
+    }
+    if (repeats_all) {
+        self->surplus.loaded += counts->loaded - before.loaded;
+        self->surplus.loaded_bytes += counts->loaded_bytes - before.loaded_bytes;
+        self->surplus.existing += counts->existing - before.existing;
+        self->surplus.unsure += counts->unsure - before.unsure;
+        self->surplus.expired += counts->expired - before.expired;
+        self->surplus.changed += counts->changed - before.changed;
+    }
+    return good;
+}
+
 bool
 sim_warm_run_passes(SimWarm *warm, bool (*pass)(SimWarm *warm), bool writes)
 {
+    const OrrWarmCounts earlier = sim_warm_counts(warm);
+    bool all = false;
+
     for (unsigned count = 0; count < PASSES_MAX; count++) {
         if (warm->status->state == ORR_WARM_PASSED) {
-            orr_warm_again(warm->machine, count > 0);
+            orr_warm_again(warm->machine, count > 0 && !all);
         }
-        if (!pass(warm)) {
+        if (!run_pass(warm, pass, all)) {
             return false;
         }
-        orr_warm_end(warm->machine, sim_warm_now());
-        if (!wait_while(warm, ORR_WARM_ENDS)) {
-            return false;
-        }
-        if (!writes || warm->status->shaken_slots == 0) {
+        all = may_any_slot_be_shaken(warm);
+        warm->is_shaken = all || warm->status->shaken_slots > 0;
+        if (!writes || !warm->is_shaken) {
             return true;
+        }
+        if (all) { /* The next pass tries the entries again that were left out. */
+            warm->surplus.no_room = warm->status->counts.no_room - earlier.no_room;
+            warm->surplus.failed = warm->status->counts.failed - earlier.failed;
         }
         g_ptr_array_add(
             warm->notes,
             g_strdup_printf(
                 "a primary was flushed, has failed or has changed; went through %u slots again",
-                warm->status->shaken_slots));
+                all ? ORR_SLOT_COUNT : warm->status->shaken_slots));
     }
     g_set_error(&warm->error, SIM_FAULT, SIM_WARM_EXIT_NOT_ALL,
                 "primaries have failed or were flushed in each of %u passes", PASSES_MAX);

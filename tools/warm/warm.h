@@ -25,6 +25,13 @@ typedef struct SimWarmUnread {
     uint32_t pass;
 } SimWarmUnread;
 
+/* The primaries of the cluster between two passes, also those without slots. */
+typedef struct SimWarmSurvey {
+    uint64_t stamp; /* the sum of their sim_copy_stamp() */
+    uint64_t moves; /* sim_scan_check_moves() */
+    bool has_open_slot;
+} SimWarmSurvey;
+
 typedef struct SimWarm {
     SimWalk *walk; /* of the target */
     OrrWarmConfig config;
@@ -62,6 +69,9 @@ typedef struct SimWarm {
     bool loads;        /* the journal's head follows the progress */
     uint64_t position; /* of the next entry */
     gint64 saved_us;
+    SimWarmSurvey survey;
+    bool is_shaken;        /* A primary may have lost writes during the last pass. */
+    OrrWarmCounts surplus; /* The machine has counted these twice; see sim_warm_counts(). */
 
     /* the comparison */
     uint64_t sample; /* keys; UINT64_MAX: all */
@@ -85,6 +95,8 @@ bool sim_warm_add_key(SimWarm *warm, const OrrWarmKey *key, bool undoes);
 bool sim_warm_drain(SimWarm *warm);
 /* Runs `pass` and ends it; and again while primaries fail, if it `writes`. */
 bool sim_warm_run_passes(SimWarm *warm, bool (*pass)(SimWarm *warm), bool writes);
+/* The counts of the machine, with each entry once, however many passes went over all slots. */
+OrrWarmCounts sim_warm_counts(const SimWarm *warm);
 
 /* listing.c */
 
