@@ -171,6 +171,20 @@ def absent(cluster):
           "without a member the audit is incomplete", said)
 
 
+def open_slot(cluster):
+    """The key is at the importing shard alone."""
+    owner, other = (shard[0] for shard in cluster.shards)
+    owner.ask("SET", "{b}moved", 1)
+    other.ask("CLUSTER", "SETSLOT", 3300, "IMPORTING", owner.ask("CLUSTER", "MYID"))
+    owner.ask("CLUSTER", "SETSLOT", 3300, "MIGRATING", other.ask("CLUSTER", "MYID"))
+    need(lambda: owner.ask("MIGRATE", "127.0.0.1", other.port, "{b}moved", 0, 30000) == b"OK", "a key moves")
+    for words in (["{b}moved"], ["--slots", 3300], ["--sample", 20]):
+        said = audit(cluster, *words)
+        check(said["code"] == 2 and "slot 3300 is open" in str(said["warnings"]), f"{words}: an open slot makes the audit incomplete", said)
+    for words in (["key:1"], ["--slots", "0-3299"], ["--match", "key:*"]):
+        check(audit(cluster, *words)["code"] == 0, f"{words}: other keys are compared as before")
+
+
 def test_async():
     cluster = Cluster("orreryd", [3, 2])
     equal(cluster, fill(cluster), "digests")
@@ -181,6 +195,7 @@ def test_async():
     outvoted(cluster)
     history(cluster, cluster.shards[0][-1], "partial")
     misuse(cluster)
+    open_slot(cluster)
     absent(cluster)
 
 

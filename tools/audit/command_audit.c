@@ -5,6 +5,7 @@
 #include "audit.h"
 #include "cli/arguments.h"
 #include "commands.h"
+#include "protocol/node_line.h"
 #include "remote/scan_check.h"
 
 #define LIMIT_DEFAULT 100u
@@ -131,6 +132,53 @@ note_members(SimAudit *self, const SimAuditShard *shard)
     }
 }
 
+/* A search of all keys of the importing shard finds those that have moved, and counts them as
+ * skipped. Any other search misses them. */
+static bool
+misses_moved_keys(const SimAudit *self, uint16_t slot, const SimServer *importer, bool samples)
+{
+    bool spread = false;
+    bool is_searched = false;
+
+    for (guint i = 0; i < self->shards->len; i++) {
+        const SimAuditShard *shard = g_ptr_array_index(self->shards, i);
+
+        spread |= shard->spread;
+        is_searched |= shard->primary == importer;
+    }
+    if (self->key != NULL) {
+        return spread || slot == orr_slot_of_key(orr_bytes_of_string(self->key));
+    }
+    return self->walk->selection->slots[slot] && (samples || !is_searched);
+}
+
+/* Only the owner's own line in CLUSTER NODES shows that a slot is migrating. */
+static void
+note_open_slots(SimAudit *self, SimServer *owner, bool samples)
+{
+    SimServers *servers = self->walk->servers;
+    g_autoptr(GPtrArray) lines = sim_node_lines_new(
+        sim_answer_string(sim_servers_call(servers, owner, "CLUSTER NODES")));
+
+    for (guint i = 0; i < lines->len; i++) {
+        const GArray *slots = ((const SimNodeLine *)lines->pdata[i])->open;
+
+        for (guint k = 0; k < slots->len; k++) {
+            const SimOpenSlot *open = &g_array_index(slots, SimOpenSlot, k);
+
+            if (!open->importing &&
+                misses_moved_keys(self, open->slot, sim_servers_find(servers, open->peer, NULL),
+                                  samples)) {
+                g_ptr_array_add(self->gaps,
+                                g_strdup_printf("slot %u is open; keys that have left %s were "
+                                                "not compared",
+                                                open->slot, owner->name));
+                return;
+            }
+        }
+    }
+}
+
 /* Selects a database, and sets the size of each shard in it. */
 static void
 enter_database(SimAudit *self, guint index)
@@ -201,7 +249,10 @@ compare_shards(SimAudit *self)
         }
     }
     for (guint i = 0; i < self->shards->len; i++) {
-        note_members(self, g_ptr_array_index(self->shards, i));
+        const SimAuditShard *shard = g_ptr_array_index(self->shards, i);
+
+        note_members(self, shard);
+        note_open_slots(self, shard->primary, samples);
     }
     sim_walk_clear(self->walk);
 }
