@@ -159,9 +159,7 @@ def notices_an_old_view():
 
 
 def notices_members_that_differ():
-    cluster = Cluster("orreryd", [2], "--replication", "lww")
-    primary, member = cluster.servers
-    need(lambda: member.says("lww_takes_writes:1", "INFO", "lww") and member.ask("SET", "early", 1) == b"OK", "the member writes")
+    primary, member = lww_pair()
     has(report("keys", primary), "the members of a shard are counted once", code=0, keys=1)
     member.cut_off([primary])
     member.ask("SET", "late", 1)
@@ -170,6 +168,32 @@ def notices_members_that_differ():
     resource.prlimit(member.process.pid, resource.RLIMIT_FSIZE, (1, resource.RLIM_INFINITY))
     need(lambda: member.says("MISCONF", "SET", "last", 1), "the disk of the member fails")
     check(report("keys", primary)["code"] != 0, "and so it does when the member gives no token")
+
+
+def lww_pair():
+    primary, member = Cluster("orreryd", [2], "--replication", "lww").servers
+    need(lambda: member.says("lww_takes_writes:1", "INFO", "lww") and member.ask("SET", "early", 1) == b"OK", "the member writes")
+    return primary, member
+
+
+def keeps_the_writes_of_a_member():
+    giver = Cluster("orreryd", [1]).servers[0]
+    primary, member = lww_pair()
+    giver.ask("SET", "mine", "source's")
+    giver.ask("MSET", *[word for i in range(1000) for word in (f"k{{a}}{i}", 1)])
+    has(report("copy", giver, primary, "-y", "--match", "k{a}0"), "an lww target whose members agree takes keys", code=0, copied=1)
+    process = begin_slowly("copy", giver, primary, "-y", "--match", "k*")
+    need(lambda: primary.ask("DBSIZE") > 2, "the copy begins")
+    process.send_signal(signal.SIGSTOP)
+    member.cut_off([primary])
+    member.ask("SET", "mine", "client's")
+    process.send_signal(signal.SIGCONT)
+    said = json.loads(process.communicate()[0])
+    check(process.returncode == 1 and "lacks writes" in said.get("target_apart", ""), "a copy fails if the members are cut apart meanwhile", said)
+    has(report("copy", giver, primary, "-y"), "and does not start while they are", code=1, copied=0)
+    member.stop()
+    has(report("copy", giver, primary, "-y"), "or while a member is out of reach", code=1, copied=0)
+    has(report("copy", giver, primary, "-y", "--replace", "--match", "k{a}0"), "--replace needs no other member", code=0, copied=1)
 
 
 def notices_a_new_primary():
@@ -256,6 +280,7 @@ notices_moving_keys("orreryd")
 notices_a_slot_that_returns()
 notices_an_old_view()
 notices_members_that_differ()
+keeps_the_writes_of_a_member()
 notices_a_new_primary()
 notices_a_flushed_source()
 to_single_server()

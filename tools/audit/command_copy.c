@@ -8,6 +8,7 @@
 #include "cli/json.h"
 #include "commands.h"
 #include "copy.h"
+#include "remote/scan_check.h"
 
 #define EXIT_NOT_ALL 1
 
@@ -191,6 +192,13 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
         g_string_append(text, "a primary of the source has failed, changed or was flushed, so "
                               "it may have lost the keys that were gone\n");
     }
+    if (copy->apart != NULL) {
+        g_string_append_printf(text, "at the target, %s, so %s\n", copy->apart,
+                               started ? "the copy may have overwritten keys of that member"
+                                       : "a copy could overwrite keys of that member; run the "
+                                         "command again when it is back, or with --replace");
+        sim_text_member(json, "target_apart", copy->apart);
+    }
     sim_text_member(json, "result", result);
     cli_json_bool(json, "source_failed", copy->source_failed);
     cli_json_uint(json, "changed_primaries", copy->shaken);
@@ -211,6 +219,13 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
     return sim_walk_print(copy->walk, text, json, status);
 }
 
+/* RESTORE keeps only the keys that the primary has, and under lww its later write wins. */
+static char *
+check_members(const SimCopy *copy)
+{
+    return copy->replace ? NULL : sim_scan_check_members(copy->walk->target);
+}
+
 static int
 count_and_copy(SimWalk *walk, const SimOptions *options)
 {
@@ -220,6 +235,7 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
     g_autoptr(SimCensus) census = NULL;
     g_autoptr(GArray) source_stamps = take_stamps(walk->servers);
     g_autofree uint64_t *new_bytes = g_new0(uint64_t, ORR_SLOT_COUNT);
+    g_autofree char *apart = NULL;
     bool may_evict = sim_options_has(options, "evict");
     bool complete = false;
     SimCopy copy = {.walk = walk,
@@ -230,6 +246,7 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
     sim_walk_use_windows(walk, false); /* a person waits for the counts */
     census = sim_census_new(walk, true);
     sim_copy_look(&copy, census);
+    copy.apart = apart = check_members(&copy);
     complete = census->warnings->len == 0 && copy.failed == 0;
     complete &= !warn_of_room(&copy, census) || may_evict;
     sim_walk_use_windows(walk, true);
@@ -243,18 +260,19 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
         fflush(stdout);
     }
 
-    bool starts = complete && !sim_walk_is_interrupted() &&
+    bool starts = complete && apart == NULL && !sim_walk_is_interrupted() &&
                   !sim_options_has(options, "dry-run") &&
                   (census->keys->len == 0 || is_confirmed(options));
 
     if (starts) {
         sim_walk_reconnect(walk);
         copy_and_count_losses(&copy, census);
+        copy.apart = apart = check_members(&copy);
         copy.source_failed =
             copy.gone > 0 && count_changed_primaries(walk->servers, source_stamps) > 0;
         complete = (copy.evicted == 0 || may_evict) && copy.shaken == 0 && !copy.source_failed;
     }
-    return conclude(&copy, complete, starts, json);
+    return conclude(&copy, complete && apart == NULL, starts, json);
 }
 
 int

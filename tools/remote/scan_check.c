@@ -81,6 +81,13 @@ sim_scan_check_moves(SimServers *servers, bool *is_open)
 
 /* ---- members of lww */
 
+static bool
+runs_lww(SimServers *servers, SimServer *server)
+{
+    return sim_answer_info_number(sim_servers_call(servers, server, "INFO lww"),
+                                  "lww_active") != 0;
+}
+
 /* The primary waits a moment for the writes of the token, and then answers TRYAGAIN. */
 static bool
 has_unmerged_writes(SimServers *servers, SimServer *member)
@@ -88,8 +95,7 @@ has_unmerged_writes(SimServers *servers, SimServer *member)
     g_autoptr(SimAnswer) token = NULL;
     bool lacks;
 
-    if (sim_answer_info_number(sim_servers_call(servers, member, "INFO lww"), "lww_active") ==
-        0) {
+    if (!runs_lww(servers, member)) {
         return false;
     }
     sim_servers_ask(servers, member, &token, "LWW TOKEN");
@@ -105,6 +111,34 @@ has_unmerged_writes(SimServers *servers, SimServer *member)
         sim_answer_has_code(sim_servers_call(servers, member->primary, "DBSIZE"), "TRYAGAIN");
     (void)sim_servers_call(servers, member->primary, "LWW AFTER %s", "");
     return lacks;
+}
+
+static char *
+describe_unmerged(const SimServer *member)
+{
+    return g_strdup_printf("%s lacks writes of the member %s", member->primary->name,
+                           member->name);
+}
+
+char *
+sim_scan_check_members(SimServers *servers)
+{
+    for (guint i = 0; i < servers->all->len; i++) {
+        SimServer *member = sim_server(servers, i);
+
+        if (member->is_primary || member->primary == NULL ||
+            !runs_lww(servers, member->primary)) {
+            continue;
+        }
+        if (has_unmerged_writes(servers, member)) {
+            return describe_unmerged(member);
+        }
+        if (member->trouble != NULL) {
+            return g_strdup_printf("the member %s is out of reach (%s)", member->name,
+                                   member->trouble);
+        }
+    }
+    return NULL;
 }
 
 /* ---- nodes that know other owners */
@@ -192,8 +226,7 @@ char *
 sim_scan_check_end(const SimScanCheck *check, SimServers *servers)
 {
     if (check->unmerged != NULL) {
-        return g_strdup_printf("%s lacks writes of the member %s",
-                               check->unmerged->primary->name, check->unmerged->name);
+        return describe_unmerged(check->unmerged);
     }
     return stamp_moves(servers) != check->moves
                ? g_strdup("keys may have moved between the primaries meanwhile")
