@@ -196,6 +196,21 @@ def keeps_the_writes_of_a_member():
     has(report("copy", giver, primary, "-y", "--replace", "--match", "k{a}0"), "--replace needs no other member", code=0, copied=1)
 
 
+def warns_of_evicted_keys():
+    primary, member = lww_pair()
+    taker = Cluster("orreryd", [1]).servers[0]
+    for i in range(100):
+        primary.ask("SET", f"k{i}", "v" * 50000)
+    check(not report("keys", primary)["warnings"], "a source that has evicted nothing gets no warning")
+    need(lambda: member.ask("DBSIZE") == 101, "the member has all keys")
+    used = int(primary.ask("INFO", "memory").split(b"used_memory:")[1].split()[0])
+    primary.ask("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", used - 2000000)
+    need(lambda: primary.ask("DBSIZE") < 90, "the primary evicts keys")
+    for words in (["keys", primary], ["copy", primary, taker, "-y"], ["warm", taker, primary, "--journal", os.path.join(WORK, "journal")]):
+        said = report(*words)
+        check(said["code"] == 0 and f"{primary} has evicted" in str(said["warnings"]), f"{words[0]} warns of keys that a member keeps", said)
+
+
 def notices_a_new_primary():
     giver = Cluster("orreryd", [1]).servers[0]
     cluster = Cluster("orreryd", [1])
@@ -281,6 +296,7 @@ notices_a_slot_that_returns()
 notices_an_old_view()
 notices_members_that_differ()
 keeps_the_writes_of_a_member()
+warns_of_evicted_keys()
 notices_a_new_primary()
 notices_a_flushed_source()
 to_single_server()

@@ -184,6 +184,8 @@ sim_census_new(SimWalk *walk, bool measure)
             self->warnings,
             g_strdup_printf("%s; run the command again when that has ended", doubt));
     }
+    self->is_complete = self->warnings->len == 0;
+    sim_scan_check_evictions(walk->servers, self->warnings);
     sim_walk_clear(walk);
     return self;
 }

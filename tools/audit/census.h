@@ -20,7 +20,8 @@ typedef struct SimCensusKey {
 typedef struct SimCensus {
     SimWalk *walk;
     GArray *keys;        /* of SimCensusKey, by database: each name once in each */
-    GPtrArray *warnings; /* texts: why the count is incomplete */
+    GPtrArray *warnings; /* texts */
+    bool is_complete;    /* If it is false, a warning says why. */
     uint64_t bytes;      /* of memory */
     uint64_t unmeasured; /* keys whose size a server did not tell */
     uint64_t duplicates; /* further copies of a name */

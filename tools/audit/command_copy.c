@@ -247,7 +247,7 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
     census = sim_census_new(walk, true);
     sim_copy_look(&copy, census);
     copy.apart = apart = check_members(&copy);
-    complete = census->warnings->len == 0 && copy.failed == 0;
+    complete = census->is_complete && copy.failed == 0;
     complete &= !warn_of_room(&copy, census) || may_evict;
     sim_walk_use_windows(walk, true);
     sim_census_report(census, text, json);

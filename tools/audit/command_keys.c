@@ -84,5 +84,5 @@ sim_command_keys(int count, char **words)
     }
     cli_json_end_line(json);
     return sim_walk_print(walk, text, json,
-                          census->warnings->len == 0 ? SIM_EXIT_HELD : SIM_EXIT_UNDECIDED);
+                          census->is_complete ? SIM_EXIT_HELD : SIM_EXIT_UNDECIDED);
 }

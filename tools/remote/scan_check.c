@@ -141,6 +141,27 @@ sim_scan_check_members(SimServers *servers)
     return NULL;
 }
 
+void
+sim_scan_check_evictions(SimServers *servers, GPtrArray *warnings)
+{
+    for (guint i = 0; i < servers->all->len; i++) {
+        SimServer *server = sim_server(servers, i);
+        const SimAnswer *info = server->is_primary
+                                    ? sim_servers_call(servers, server, "INFO all")
+                                    : &sim_answer_none;
+
+        if (sim_answer_info_number(info, "lww_peers") > 0 &&
+            sim_answer_info_number(info, "evicted_keys") > 0) {
+            g_ptr_array_add(
+                warnings,
+                g_strdup_printf(
+                    "%s has evicted keys that another member may still have; such keys, "
+                    "or fields of a spread hash, are left out. `orrery audit` lists them",
+                    server->name));
+        }
+    }
+}
+
 /* ---- nodes that know other owners */
 
 static bool

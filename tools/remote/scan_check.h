@@ -22,6 +22,8 @@ char *sim_scan_check_owners(SimServers *servers);
 
 /* Returns NULL, or why a primary of an lww shard may lack a key that another member has. */
 char *sim_scan_check_members(SimServers *servers);
+/* Adds a text for each primary of an lww shard that has evicted keys, which a scan misses. */
+void sim_scan_check_evictions(SimServers *servers, GPtrArray *warnings);
 /* A number that changes when keys or slots are moved, and in most failovers does not. Sets
  * `*is_open` if a slot is open now. */
 uint64_t sim_scan_check_moves(SimServers *servers, bool *is_open);

@@ -178,6 +178,7 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
 
         if (why == NULL && !sim_walk_is_interrupted()) {
             warm->source_has_shrunk = count_keys(warm) < count;
+            sim_scan_check_evictions(warm->servers, warm->notes);
             if (!sim_file_finish(file, &warm->error)) {
                 warm->error->code = SIM_FAULT_IO;
             }
