@@ -240,6 +240,33 @@ def notices_a_flushed_source():
     check((process.returncode, said["source_failed"]) == (1, True), "a copy says that the source may have lost keys", said)
 
 
+def during_copy(command, giver, taker, action):
+    """Runs the action when the first keys have arrived."""
+    process = begin_slowly(*(["copy", giver, taker, "-y"] if command == "copy" else ["warm", taker, giver]))
+    need(lambda: taker.ask("DBSIZE") > 0, f"{command} begins")
+    process.send_signal(signal.SIGSTOP)
+    action()
+    process.send_signal(signal.SIGCONT)
+    return {**json.loads(process.communicate()[0]), "code": process.returncode}
+
+
+def notices_lost_fields(command):
+    """Each hash has a field on both shards, so no key is gone."""
+    cluster = Cluster("orreryd", [1, 2], "--hash-slot-by", "field")
+    first, second, replica = cluster.servers
+
+    def fail_over():
+        replica.ask("CLUSTER", "FAILOVER", "TAKEOVER")
+        need(lambda: second.says("role:slave", "INFO") and first.says(f"@{replica.port + 10000} master", "CLUSTER", "NODES"), "it takes over")
+
+    for i in range(500):
+        cluster.run("HSET", f"h{i}", "a", 1, "b", 2)
+    for name, action in (("failover", fail_over), ("flush", lambda: replica.ask("FLUSHALL"))):
+        said = during_copy(command, first, Cluster("orreryd", [1]).servers[0], action)
+        check(said["code"] == 1 and (said.get("source_failed") or "the source has restarted" in str(said["warnings"])),
+              f"{command} notices a {name} at a source that spreads hashes", said)
+
+
 def notices_half_a_hash(giver):
     words = ["copy", giver, target, "--match", "half", "-y"]
     giver.ask("HSET", "half", *range(200))
@@ -299,6 +326,8 @@ keeps_the_writes_of_a_member()
 warns_of_evicted_keys()
 notices_a_new_primary()
 notices_a_flushed_source()
+notices_lost_fields("copy")
+notices_lost_fields("warm")
 to_single_server()
 lone = Cluster("orreryd", [1]).servers[0]
 notices_half_a_hash(lone)

@@ -26,11 +26,11 @@ typedef struct SimCensus {
     uint64_t unmeasured; /* keys whose size a server did not tell */
     uint64_t duplicates; /* further copies of a name */
     uint64_t misplaced;  /* copies on a primary that does not own their slot */
+    bool spread;         /* hash-slot-by: field */
     /* private */
     GHashTable *holders; /* name to the last SimServer that had it, in the present database */
     GArray *rows;        /* one for each primary */
     GTree *types;        /* name to a number of keys */
-    bool spread;         /* hash-slot-by: field */
     bool slots[ORR_SLOT_COUNT];
 } SimCensus;
 

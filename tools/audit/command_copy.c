@@ -190,7 +190,8 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
     }
     if (copy->source_failed) {
         g_string_append(text, "a primary of the source has failed, changed or was flushed, so "
-                              "it may have lost the keys that were gone\n");
+                              "it may have lost the keys that were gone, or fields of spread "
+                              "hashes; only --replace completes those\n");
     }
     if (copy->apart != NULL) {
         g_string_append_printf(text, "at the target, %s, so %s\n", copy->apart,
@@ -268,8 +269,9 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
         sim_walk_reconnect(walk);
         copy_and_count_losses(&copy, census);
         copy.apart = apart = check_members(&copy);
-        copy.source_failed =
-            copy.gone > 0 && count_changed_primaries(walk->servers, source_stamps) > 0;
+        /* A spread hash is not gone when one shard has lost its fields. */
+        copy.source_failed = (copy.gone > 0 || census->spread) &&
+                             count_changed_primaries(walk->servers, source_stamps) > 0;
         complete = (copy.evicted == 0 || may_evict) && copy.shaken == 0 && !copy.source_failed;
     }
     return conclude(&copy, complete && apart == NULL, starts, json);

@@ -362,7 +362,8 @@ judge_losses(Run *self)
     if (self->source_has_lost_keys) {
         g_ptr_array_add(warm->notes,
                         g_strdup("the source has restarted, failed over or was flushed, and "
-                                 "lacks keys that it had; run again when it has them back"));
+                                 "may lack keys that it had; run again when it has them back. "
+                                 "If it spreads hashes by field, roll back first"));
     }
     if (warm->is_shaken) {
         g_ptr_array_add(warm->notes,
@@ -402,8 +403,7 @@ load(Run *self)
         return false;
     }
     warm->loads = false;
-    self->source_has_lost_keys =
-        warm->source_has_shrunk && sim_warm_source_stamp(warm) != head->origin;
+    self->source_has_lost_keys = sim_warm_source_has_failed(warm);
     return warm->sample == 0 || sim_warm_verify(warm);
 }
 

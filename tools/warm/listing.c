@@ -67,6 +67,23 @@ sim_warm_source_stamp(SimWarm *warm)
     return stamp;
 }
 
+/* A spread hash is not gone when one shard has lost its fields. */
+bool
+sim_warm_source_has_failed(SimWarm *warm)
+{
+    bool may_lack = warm->source_has_shrunk;
+
+    if (warm->servers == NULL) {
+        return false;
+    }
+    sim_servers_renew(&warm->servers);
+    for (guint i = 0; !may_lack && i < warm->servers->all->len; i++) {
+        may_lack = sim_walk_is_spread(&(SimWalk){.servers = warm->servers},
+                                      sim_server(warm->servers, i));
+    }
+    return may_lack && sim_warm_source_stamp(warm) != warm->journal->head.origin;
+}
+
 /* Names */
 
 static uint64_t

@@ -102,6 +102,8 @@ OrrWarmCounts sim_warm_counts(const SimWarm *warm);
 
 /* Names the processes that are the primaries of `servers`, and their flushes. */
 uint64_t sim_warm_source_stamp(SimWarm *warm);
+/* True if the source may have lost keys or fields since its keys were listed. */
+bool sim_warm_source_has_failed(SimWarm *warm);
 /* Writes the names of the selected keys of `servers` to a file of SIM_ROWS_NAMES. */
 bool sim_warm_list(SimWarm *warm, const char *path, bool hottest);
 /* Reads the values of at most SIM_WALK_BATCH_MAX keys from `servers`, and loads them. */
