@@ -267,6 +267,21 @@ def notices_lost_fields(command):
               f"{command} notices a {name} at a source that spreads hashes", said)
 
 
+def notices_a_slot_without_its_keys(command, side):
+    giver, taker = Cluster("orreryd", [1, 1]).servers, Cluster("orreryd", [1, 1]).servers
+    owner, other = giver if side == "source" else taker
+    giver[0].ask("MSET", *[word for i in range(1000) for word in (f"{{b}}{i}", 1)])
+
+    def hand_over():
+        for node in (owner, other):
+            node.ask("CLUSTER", "DELSLOTS", slot_of("b"))
+        need(lambda: other.ask("CLUSTER", "ADDSLOTS", slot_of("b")) == b"OK", "the other primary takes the slot")
+        need(lambda: owner.says("MOVED", "GET", "b") and other.ask("GET", "b") is None, "and serves it")
+
+    said = during_copy(command, giver[0], taker[0], hand_over)
+    check(said["code"] == 1 or taker[1].ask("DBSIZE") == 1000, f"{command} notices that a slot of the {side} leaves its keys behind", said)
+
+
 def notices_half_a_hash(giver):
     words = ["copy", giver, target, "--match", "half", "-y"]
     giver.ask("HSET", "half", *range(200))
@@ -326,8 +341,10 @@ keeps_the_writes_of_a_member()
 warns_of_evicted_keys()
 notices_a_new_primary()
 notices_a_flushed_source()
-notices_lost_fields("copy")
-notices_lost_fields("warm")
+for tool in ("copy", "warm"):
+    notices_lost_fields(tool)
+    notices_a_slot_without_its_keys(tool, "source")
+    notices_a_slot_without_its_keys(tool, "target")
 to_single_server()
 lone = Cluster("orreryd", [1]).servers[0]
 notices_half_a_hash(lone)

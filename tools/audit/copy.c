@@ -306,6 +306,8 @@ sim_copy_stamp(SimServers *servers, SimServer *server, bool with_failovers)
                                         "\ncmdstat_flushall:",
                                         "\ncmdstat_flushdb:",
                                         "\ncmdstat_cluster|flushslot:",
+                                        "\ncmdstat_cluster|delslots:",
+                                        "\ncmdstat_cluster|delslotsrange:",
                                         "\nrole:",
                                         "\nmaster_replid:"};
     const char *info = sim_servers_call(servers, server, "INFO all")->text;

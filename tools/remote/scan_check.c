@@ -54,7 +54,8 @@ uint64_t
 sim_scan_check_moves(SimServers *servers, bool *is_open)
 {
     static const char *const ROWS[] = {
-        "cmdstat_cluster|setslot", "cmdstat_cluster|migrateslots", "cmdstat_cluster|migration"};
+        "cmdstat_cluster|setslot", "cmdstat_cluster|migrateslots", "cmdstat_cluster|migration",
+        "cmdstat_cluster|delslots", "cmdstat_cluster|delslotsrange"};
     uint64_t moves = 0;
 
     for (guint i = 0; i < servers->all->len; i++) {
