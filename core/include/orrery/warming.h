@@ -94,7 +94,9 @@ ORR_API bool orr_warm_wants(const OrrWarm *warm, OrrBytes key);
 /* In the state OPEN: the pass has all its entries. */
 ORR_API void orr_warm_end(OrrWarm *warm, OrrNow now);
 /* In the state PASSED: begins a pass over all slots, or one that `repeats` the last for the
- * `shaken_slots`. Those slots then leave the counts `no_room` and `failed` of the last pass. */
+ * `shaken_slots`. Those slots then leave the counts `no_room` and `failed` of the last pass.
+ * The shaken slots are those that a failed primary owned. If slots were moving, it may have had
+ * keys of others, too, so the host should then pass over all. */
 ORR_API void orr_warm_again(OrrWarm *warm, bool repeats);
 
 typedef enum OrrWarmEventType {
