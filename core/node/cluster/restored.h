@@ -25,7 +25,8 @@ typedef enum OrrRestoreStage {
 typedef struct OrrRestored {
     uint64_t members_change; /* CONFIG must be at least this new. */
     OrrId awaited_told;      /* The log has named this silent member. */
-    bool has_known_members;  /* The node has known another member since its start. */
+    bool has_known_members;  /* The node has known another member since its start, or has got
+                                FORGET-LOST. */
 } OrrRestored;
 
 /* Call it when a life begins; `has_files` is false for a new or reset node. */

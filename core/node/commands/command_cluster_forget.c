@@ -390,6 +390,7 @@ names_the_lost(OrrCommandContext *context, size_t end)
 static void
 give_up(OrrCommandContext *context, size_t end)
 {
+    OrrNode *node = orr_command_node(context);
     g_autofree OrrId *ids = g_new0(OrrId, end - 2);
     OrrMapChange change = {
         .type = ORR_MAP_FORGET, .flags = ORR_MAP_LOST, .forget = {ids, end - 2}};
@@ -399,6 +400,8 @@ give_up(OrrCommandContext *context, size_t end)
 
         ids[i - 2] = member != NULL ? member->id : ORR_ID_NONE;
     }
+    /* After a restart, only the repeated command tells the last survivor why it is alone. */
+    node->restored.has_known_members |= node->context.rebooted;
     propose(context, &change);
 }
 

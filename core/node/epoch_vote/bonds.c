@@ -97,7 +97,9 @@ orr_bonds_give_up_unknown(OrrNode *node, OrrEffects *out)
 {
     OrrMembers *members = node->context.members;
 
-    if (orr_node_has_lost_map(node)) { /* No tombstone would tell the next start of them. */
+    /* The next start would wait for them: no tombstone names them, or a lone node expects
+     * peers. */
+    if (orr_node_has_lost_map(node) || orr_node_is_alone(node)) {
         node->saved.voters = MAX(orr_members_could_vote(members), 1);
         put_voters(node, node->saved.voters);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
