@@ -1,6 +1,6 @@
 # The last node restarts just after FORGET-LOST, and waited for the lost nodes for good.
 #
-# Source: a review of the code.
+# Source: a directed trial.
 #
 # Shows: a restored sole survivor that restarts before it has settled.
 #
@@ -8,7 +8,7 @@
 
 scenario: only survivor restarts after forget-lost
 version: 1
-source: a review of the code
+source: a directed trial
 shows: a restored sole survivor that restarts before it has settled
 holds: it serves when the operator repeats FORGET-LOST
 seed: 1
