@@ -477,6 +477,13 @@ on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
     OrrStatus status = ORR_OK;
     uint64_t rest;
 
+    /* The sender has been rebuilt since it sent the held items, which it may have dropped then.
+     */
+    if (self->compare.held->len > 0 && self->compare.held_is_outdated != source.outdated) {
+        end(self, peer, false);
+        return ORR_OK;
+    }
+    self->compare.held_is_outdated = source.outdated;
     pause_for(self, reader->rest.size);
     rest = orr_get_number(reader);
     self->compare.continues = rest != REST_NONE;
