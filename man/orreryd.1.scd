@@ -147,10 +147,12 @@ Other differences from an ordinary hash:
   slots. For *HMGET* each field counts, and for *DEL* and *EXISTS* each key on each shard.
 - *HSCAN* returns the whole hash. Commands fail with IOERR while more than 256 MiB of answers wait on the link between two nodes.
 - When a shard gets its first field of a hash, it learns of the hash's expiry a moment later. Its fields get no expiry until the
-  next *EXPIRE* if the node fails or the slot moves in that moment, or if no older field can be reached: they are all deleted by then,
+  next *EXPIRE* if the node fails, hands over or the slot moves in that moment, or if no older field can be reached: they are all deleted by then,
   or their shards are down for ten node timeouts, for 50 s, or past the deadline. A node asks about 64 hashes at a time, so any shard
   that is down delays the others, and it does not ask while 65,536 new hashes wait.
-- With _replication: lww_, *EXPIRE* and *PERSIST* of a hash need an answer from every member of every shard.
+- With _replication: lww_, *EXPIRE* and *PERSIST* of a hash need an answer from every member of every shard. A shard's
+  first field learns the expiry from one member of each other shard, which may not have the older fields yet. Other shards read and write at that
+  member, too, so a client can miss its own last write when it changes, or when its own shard begins to run _lww_.
 
 # SECURITY
 
