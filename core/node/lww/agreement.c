@@ -233,8 +233,16 @@ has_released(const OrrNode *node, const OrrLwwMate *mate)
            (mate->flags & ORR_ERA_AGREES) == 0 && member != NULL && !member->probe.disk_failed;
 }
 
-/* A proposal binds its proposer until no mate can complete it. A node that has joined the Raft
- * log knows whether it has a request of an earlier process. */
+/* A node that has joined the Raft log knows whether it has a request of an earlier process.
+ * After a start, the log names the voters only when the node has applied an entry. */
+static bool
+has_yet_to_join_log(const OrrNode *node)
+{
+    return node->consensus != NULL && !node->consensus->joined &&
+           (node->context.members->voters_named || node->consensus->phase == ORR_PHASE_LOG);
+}
+
+/* A proposal binds its proposer until no mate can complete it. */
 void
 orr_era_withdraw_proposal(OrrNode *node)
 {
@@ -242,8 +250,7 @@ orr_era_withdraw_proposal(OrrNode *node)
 
     if (!self->has_proposed || self->proposal != 0 || orr_era_has_agreed(self) ||
         self->challenge != 0 || node->role.forgotten || self->has_asked ||
-        is_allowed_by_log(node) ||
-        (node->context.members->voters_named && !node->consensus->joined)) {
+        is_allowed_by_log(node) || has_yet_to_join_log(node)) {
         self->recall = 0;
         return;
     }
