@@ -477,8 +477,7 @@ on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
     OrrStatus status = ORR_OK;
     uint64_t rest;
 
-    /* The sender has been rebuilt since it sent the held items, which it may have dropped then.
-     */
+    /* A sender that has been rebuilt since may have dropped the held items. */
     if (self->compare.held->len > 0 && self->compare.held_is_outdated != source.outdated) {
         end(self, peer, false);
         return ORR_OK;

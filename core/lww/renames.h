@@ -18,10 +18,9 @@
 
 #include "lww/member.h"
 
+/* The member merges the held items in one step, for which its clients wait. */
 #define HELD_SIZE_MAX (4u << 20)
-#define HELD_ITEMS_MAX                                                                         \
-    16384u /* The member merges them in one step, for which clients wait.                      \
-            */
+#define HELD_ITEMS_MAX 16384u
 
 /* True if the item was the old name of a RENAME that `marks` lacks. */
 bool orr_lww_is_renamed_beyond(const Marks *marks, const OrrVersioned *value);

@@ -374,8 +374,7 @@ orr_tracking_note_read(OrrNode *node, const OrrCommandContext *context)
     const OrrTracker *tracker = client->tracker;
     const OrrCommand *command = context->command;
     bool is_bcast = (tracker->modes & ORR_TRACKING_BCAST) != 0;
-    /* Without a majority this node may miss the next write, so its answers must not be cached.
-     */
+    /* A node without a majority may miss the next write, so nobody may cache its answers. */
     bool may_be_stale = node->slots.majority_since == ORR_NEVER && !node->era.kind->merges;
     size_t few[8];
     g_autofree size_t *many = NULL;

@@ -53,8 +53,8 @@ dumped(Box *box, const char *key)
     const char *payload;
 
     (void)ask(box, 0, line);
-    payload = strchr(box->reply->str, '\n');
-    T_REQUIRE(box->reply->str[0] == '$' && payload != NULL);
+    T_REQUIRE(box->reply->str[0] == '$');
+    payload = box->reply->str + strcspn(box->reply->str, "\n");
     for (const char *at = payload + 1; at + 2 < box->reply->str + box->reply->len; at++) {
         g_string_append_printf(word, "\\x%02x", (uint8_t)*at);
     }
