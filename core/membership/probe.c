@@ -226,9 +226,10 @@ orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEf
     extras = tell_with_probe(detector, now_ns, peer, with_shard);
     peer->probe.sent = now_ns;
     orr_address_message(peer, &message);
-    if (peer->probe.awaiting != 0) {
-        message.reads_fields = false; /* it may have come back with an older program */
-    } else {
+    /* The peer may have come back with an older program. */
+    message.reads_fields =
+        peer->probe.awaiting == 0 && orr_member_can(peer, ORR_CAN_READ_FIELDS);
+    if (peer->probe.awaiting == 0) {
         peer->probe.awaiting = now_ns;
         orr_members_watch(detector->context->members, peer);
     }
@@ -402,8 +403,8 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     bool is_new = (pulse->flags & ORR_PULSE_NEW_VOTER) != 0;
     /* A MEET and a probe to a silent node lack the optional fields, because their sender does
      * not know what the receiver can read. */
-    bool is_complete =
-        pulse->voters_state != ORR_VOTERS_UNKNOWN || !orr_member_can(peer, ORR_CAN_QUIESCE);
+    bool is_complete = pulse->voters_state != ORR_VOTERS_UNKNOWN ||
+                       !orr_member_announced(peer, ORR_CAN_QUIESCE);
     bool has_saved_voters = is_complete && pulse->voters_state != ORR_VOTERS_UNSAVED;
 
     /* A voter that is no longer new may have learned of elections since its last grant. */

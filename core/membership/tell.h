@@ -8,11 +8,23 @@
 
 #include <orrery/members.h>
 
-/* What every message to that member may carry. */
+/* True if the member's last probe announced these capabilities. A promotion or a refutation
+ * raises its incarnation, and orr_member_can() is then false until its next probe. Callers use
+ * this function where it is safer to take the member for a recent release than for an old one.
+ */
+static inline bool
+orr_member_announced(const OrrMember *member, uint64_t what)
+{
+    return (member->capabilities & what) == what;
+}
+
+/* Sets the optional fields that every message to that member carries. Some fields guard data
+ * and votes. A member that has come back as release 0.1.0 drops such messages until it has
+ * probed. */
 static inline void
 orr_address_message(const OrrMember *to, OrrMessage *message)
 {
-    message->reads_fields = orr_member_can(to, ORR_CAN_READ_FIELDS);
+    message->reads_fields = orr_member_announced(to, ORR_CAN_READ_FIELDS);
     message->as_of_ns = to->pinged_ns;
 }
 

@@ -49,7 +49,7 @@ orr_departure_ask(OrrNode *node, const OrrMember *mate)
     OrrMessage question = {.type = ORR_MESSAGE_QUIESCE, .move.flags = ORR_QUIESCE_ASKS_MATE};
 
     mark(node);
-    if ((mate->capabilities & ORR_CAN_QUIESCE) == 0 || mate->probe.stays_for == self->since) {
+    if (!orr_member_announced(mate, ORR_CAN_QUIESCE) || mate->probe.stays_for == self->since) {
         return ORR_SHARING_DONE;
     }
     question.move.version = (uint64_t)self->since;

@@ -165,8 +165,7 @@ ignores_question(const OrrNode *node, const OrrClient *client, const OrrMember *
            !orr_member_is_overdue(node, member) && !orr_node_may_lose_data(node);
 }
 
-/* A new incarnation may not have announced its capabilities yet, so those of the last one
- * count. The last member of a shard may go, but it must know that it is the last: only then
+/* The last member of a shard may go, but it must know that it is the last: only then
  * does it list its keys. */
 bool
 orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
@@ -193,7 +192,7 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || may_be_needed) ||
         ((member->shard->slot_count == 0 || orr_node_may_lose_data(node)) &&
          orr_copies_is_last_member(member)) ||
-        !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0) {
+        !orr_member_is_in_reach(member) || !orr_member_announced(member, ORR_CAN_QUIESCE)) {
         return false;
     }
     if (!waits_or_refuses(context, answer)) {

@@ -3,6 +3,7 @@
 #include "data/lineage.h"
 #include "election/kinds.h"
 #include "membership/staleness.h"
+#include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/cluster/new_disk.h"
@@ -99,7 +100,7 @@ may_have_lost_data(const OrrNode *node, const OrrMember *mate)
 static bool
 is_left_behind(const OrrNode *node, const OrrMember *mate)
 {
-    return node->era.kind->merges && !orr_member_can(mate, ORR_CAN_LWW) &&
+    return node->era.kind->merges && !orr_member_announced(mate, ORR_CAN_LWW) &&
            orr_keyspace_count(node->keyspace) > 0;
 }
 

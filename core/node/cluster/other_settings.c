@@ -1,6 +1,7 @@
 #include "node/cluster/other_settings.h"
 
 #include "membership/members.h"
+#include "membership/tell.h"
 #include "node/internal.h"
 
 /* The first probe after a start lacks the settings, so only the second answer confirms them. */
@@ -242,7 +243,7 @@ note_lww(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *
     if (node->era.announces_lww && message->type == ORR_MESSAGE_PONG &&
         pulse->probe <= (uint64_t)peer->probe.sent &&
         (pulse->probe == (uint64_t)peer->probe.announced.sent ||
-         !orr_member_can(peer, ORR_CAN_READ_FIELDS))) {
+         !orr_member_announced(peer, ORR_CAN_READ_FIELDS))) {
         peer->probe.announced.answered = (OrrTime)pulse->probe;
         if (pulse->slots_digest == orr_slotmap_digest(node->context.slotmap)) {
             peer->probe.announced.confirmed = peer->probe.announced.answered;

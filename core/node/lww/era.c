@@ -26,6 +26,7 @@
  */
 #include "base/xxh3.h"
 #include "lww/host.h"
+#include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/clients/tap.h"
@@ -246,7 +247,7 @@ obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
         return "a member does not answer";
     }
     if (node->lww.machine != NULL && member->pulse_at != 0 &&
-        !orr_member_can(member, ORR_CAN_LWW)) {
+        !orr_member_announced(member, ORR_CAN_LWW)) {
         return "a member cannot run lww: upgrade or remove it";
     }
     if (mate->incarnation < member->incarnation ||

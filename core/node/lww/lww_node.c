@@ -318,8 +318,7 @@ orr_node_lww_send(OrrNode *node, const OrrId *mate, OrrMessageType type, OrrMove
     const OrrMember *member = orr_members_find(node->context.members, mate);
     OrrMessage message = {.type = type, .move = move};
 
-    /* A promotion raises a mate's incarnation, and it repeats its capabilities only later. */
-    if (member != NULL && (member->capabilities & ORR_CAN_LWW) != 0) {
+    if (member != NULL && orr_member_announced(member, ORR_CAN_LWW)) {
         message.move.number = node->lww.inside->era.number;
         message.move.version = orr_node_lww_shard(node);
         orr_tell_member(&node->sender, node->lww.inside->outbox, member, &message);

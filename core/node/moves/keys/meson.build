@@ -3,6 +3,7 @@ core_sources += files(
   'move.c',
   'move_abandoned.c',
   'move_back.c',
+  'move_cells.c',
   'move_check.c',
   'move_dead.c',
   'move_hashes.c',

@@ -27,6 +27,7 @@
  *   move_mates.c what replicas have of the table and of the keys
  *   move_out.c   transfers of a source
  *   move_in.c    arrivals at a target
+ *   move_cells.c  the name, the version and the delete of a key in one slot
  *   move_hashes.c hashes that have arrived in part
  *   move_large.c large values of both, in pieces
  *   move_check.c what a new primary asks before it serves what it found

@@ -3,6 +3,7 @@
 #include "box.h"
 #include "check.h"
 
+#include "node/boot.h"
 #include "node/internal.h"
 
 static Box *
@@ -154,7 +155,36 @@ test_a_copy_waits_for_the_expiry_of_a_first_field(void)
     box_free(box);
 }
 
+static bool
+drop_probes(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    (void)to;
+    return orr_message_body(message->type) != ORR_BODY_PULSE;
+}
+
+/* Node 1 hears of the new incarnation by gossip, and of its capabilities only with a probe. */
+static void
+test_a_late_renewal_fails_after_a_new_incarnation(void)
+{
+    Box *box = boot_two_shards();
+    OrrNode *node = box->nodes[0].node;
+    OrrMember *seen =
+        orr_members_find(box->nodes[1].node->context.members, &orr_node_self(node)->id);
+
+    box->on_frame = drop_probes;
+    box_run(box, 10 * ORR_NS_PER_MS);
+    orr_node_set_incarnation(node, node->sender.incarnation + 1, box->effects);
+    orr_effects_clear(box->effects);
+    seen->incarnation = node->sender.incarnation;
+    T_TRUE(g_str_has_prefix(ask_during_pause(box, "PERSIST h", 1500 * ORR_NS_PER_MS),
+                            "-IOERR a shard got the command after"));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_late_renewal_fails_after_a_new_incarnation),
     TEST(test_a_copy_waits_for_the_expiry_of_a_first_field),
     TEST(test_a_renewal_that_is_late_for_one_shard_fails),
     TEST(test_a_past_deadline_takes_no_later_field),
