@@ -2,7 +2,7 @@
 #include "draw.h"
 
 #define CLOSINGS 3u /* The cluster may not be ready for an operator's first attempt. */
-#define NEEDS_UPGRADE (HUNT_OLD_NODES | HUNT_REMOVED | HUNT_KEY_MOVES | BOTH_KINDS)
+#define NEEDS_UPGRADE (HUNT_OLD_NODES | HUNT_KEY_MOVES | BOTH_KINDS)
 #define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES)
 
 static bool
@@ -43,8 +43,10 @@ add_repairs(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
         (draw->traits & (HUNT_WIPED | HUNT_LOST_DISK | HUNT_POWER)) != 0) {
         g_ptr_array_add(closings, g_strdup("failover diverged replicas force"));
     }
-    /* A node of 0.1.0 may have entered a shard of lww, which then waits for its upgrade. */
-    if ((draw->traits & (NEEDS_UPGRADE | HUNT_ENDS_LWW)) == NEEDS_UPGRADE) {
+    /* A node of 0.1.0 may have entered a shard of lww, or an empty mate may have begun lww
+     * without it. The shard then waits for its upgrade. */
+    if ((draw->traits & (NEEDS_UPGRADE | HUNT_ENDS_LWW)) == NEEDS_UPGRADE &&
+        (draw->traits & (HUNT_REMOVED | HUNT_WIPED | HUNT_LOST_DISK)) != 0) {
         g_ptr_array_add(closings, g_strdup("restart any with bus-extensions=yes"));
     }
 }
