@@ -399,6 +399,30 @@ look_at_fence(OrrNode *node)
     return fence;
 }
 
+/* Answers that wait for the disk must not confirm writes that a failover takes. They outlast a
+ * hand-over and the renewal of a lease, unless the successor then lacks the writes. */
+static void
+decide_held_answers(OrrNode *node, OrrFence fence)
+{
+    uint64_t offset = orr_replication_offset(node->replication);
+    bool merges = node->era.kind->merges;
+
+    if (fence == ORR_FENCE_NONE || fence == ORR_FENCE_PAUSED || fence == ORR_FENCE_RENEWING) {
+        node->role.owes_answers |= fence == ORR_FENCE_NONE;
+        return;
+    }
+    bool has_handed_over = fence == ORR_FENCE_NOT_PRIMARY &&
+                           node->role.fence != ORR_FENCE_NONE &&
+                           (merges || orr_node_self(node)->shard->start_offset >= offset);
+
+    /* A node without any write has only answers such as that of CLUSTER REPLICATE. */
+    if (node->role.owes_answers && !has_handed_over && node->era.writes != ORR_WRITES_ALWAYS &&
+        (merges || offset > 0)) {
+        orr_node_revoke_answers(node);
+    }
+    node->role.owes_answers = false;
+}
+
 void
 orr_node_update_fence(OrrNode *node, OrrEffects *out)
 {
@@ -434,11 +458,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
             orr_context_trace(&node->context, out, &trace);
         }
     }
-    /* A node without any write has only answers such as that of CLUSTER REPLICATE. */
-    if (node->role.fence == ORR_FENCE_NONE && node->era.writes != ORR_WRITES_ALWAYS &&
-        (node->era.kind->merges || orr_replication_offset(node->replication) > 0)) {
-        orr_node_revoke_answers(node);
-    }
+    decide_held_answers(node, fence);
     if (node->role.fence == ORR_FENCE_NONE && node->role.has_led && node->era.kind->streams) {
         node->role.last_led.epoch = node->context.data_epoch;
         node->role.last_led.copied = orr_copies_least_offset(node);

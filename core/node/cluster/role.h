@@ -56,6 +56,7 @@ typedef struct OrrRoleState {
     OrrTime search_known_at;
     bool promoted;             /* since its boot it has won an epoch */
     OrrTime promoted_at;       /* when this process last went from replica to primary; or 0 */
+    bool owes_answers;         /* It has served, and answers of that time may still be held. */
     bool has_led;              /* since its boot it has served, or has won an epoch */
     bool knows_unsaved_offset; /* Some member may have `probe.had_unsaved_offset`. */
     bool has_changed_shard;    /* This process has carried out a CLUSTER REPLICATE. */

@@ -19,8 +19,8 @@
  */
 OrrEffects *orr_node_promised(OrrNode *node, OrrGateFunc done, uint64_t argument,
                               OrrEffects *out);
-/* Held answers with a `done` must not leave: the log has failed, or this node no longer serves.
- */
+/* Held answers with a `done` must not leave: the log has failed, or a failover may take their
+ * writes. */
 void orr_node_revoke_answers(OrrNode *node);
 
 /* For parts.c. */

@@ -120,7 +120,64 @@ test_a_revoked_answer_does_not_leave(void)
     box_free(box);
 }
 
+/* The primary has run a write, and its disk needs 300 ms for it. */
+static Box *
+shard_with_held_answer(OrrCoordination coordination, bool replica_lacks_it)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    settings.appendfsync = ORR_APPENDFSYNC_ALWAYS;
+    settings.coordination = coordination;
+    box = box_new(3, 1, &settings);
+    box_boot_all(box);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, PRIMARY, "INCR b"), ":1\r\n");
+    box_run(box, 10 * MS);
+    if (replica_lacks_it) {
+        box_cut(box, PRIMARY, 3, true);
+    }
+    box->nodes[PRIMARY].disk_ns = 300 * MS;
+    T_STR_EQ(box_command(box, PRIMARY, "INCR b"), "");
+    box->nodes[PRIMARY].disk_ns = 0;
+    return box;
+}
+
+/* Returns all that the writer and the operator have got, after the replica has taken over. */
+static const char *
+fail_over(Box *box, const char *command)
+{
+    T_STR_EQ(box_command(box, 3, command), "+OK\r\n");
+    box_run(box, N);
+    T_EQ(box_owner(box, 0), 3);
+    return box->reply->str;
+}
+
+static void
+test_an_answer_outlasts_a_planned_failover(void)
+{
+    for (int is_raft = 0; is_raft < 2; is_raft++) {
+        Box *box = shard_with_held_answer(
+            is_raft ? ORR_COORDINATION_RAFT : ORR_COORDINATION_EPOCH_VOTE, false);
+
+        T_STR_EQ(fail_over(box, "CLUSTER FAILOVER"), "+OK\r\n:2\r\n");
+        box_free(box);
+    }
+}
+
+static void
+test_an_answer_is_revoked_if_the_successor_lacks_the_write(void)
+{
+    Box *box = shard_with_held_answer(ORR_COORDINATION_EPOCH_VOTE, true);
+
+    T_STR_EQ(fail_over(box, "CLUSTER FAILOVER FORCE"), "+OK\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_an_answer_outlasts_a_planned_failover),
+    TEST(test_an_answer_is_revoked_if_the_successor_lacks_the_write),
     TEST(test_answers_wait_for_all_replicas),
     TEST(test_an_answer_waits_for_disk_and_replica),
     TEST(test_an_answer_ends_as_an_error),
