@@ -247,9 +247,11 @@ orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer, M
     Emptied emptied = {writer, orr_mark_ms(written) - self->clock.ahead_max_ms, true};
     Item head;
 
-    /* A writer of 0.3.0 drops the expiry also if it has evicted nothing. */
-    if (!has_cache(self) || writer->is_old || (writer->informs && !writer->has_evicted) ||
-        (self->cache.evicted && !orr_lww_is_pressed(self))) {
+    /* A writer of 0.2.0 always drops the expiry, and one of 0.3.0 does so in any cache. */
+    bool drops = has_cache(self) ? !writer->is_old && (!writer->informs || writer->has_evicted)
+                                 : writer->is_old;
+
+    if (!drops || (self->cache.evicted && !orr_lww_is_pressed(self))) {
         return;
     }
     head = orr_lww_read_head(self, field);
@@ -263,7 +265,8 @@ orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer, M
         OrrLwwName whole = lww_whole_key(field);
 
         head = orr_lww_read(self, &whole);
-        orr_lww_drop(self, &head, NULL);
+        /* Other members of 0.2.0 do not follow the drop, so they need an operation. */
+        (writer->is_old ? orr_lww_remove : orr_lww_drop)(self, &head, NULL);
     }
 }
 
@@ -310,9 +313,7 @@ sweep_item(OrrLww *self, const Item *item, void *context)
         }
     } else if (may_go(self, value) && !guards_live_hash(self, item)) {
         orr_lww_note_dropped(self, item);
-        (is_expiry_of_empty(self, item) && !orr_lww_has_old_peer(self)
-             ? orr_lww_remove
-             : orr_lww_drop)(self, item, context);
+        (is_expiry_of_empty(self, item) ? orr_lww_remove : orr_lww_drop)(self, item, context);
     } else {
         self->sweep.oldest_ms =
             self->sweep.deletes == 0 ? since_ms : MIN(self->sweep.oldest_ms, since_ms);

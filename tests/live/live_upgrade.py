@@ -22,6 +22,7 @@ from rigs.checks import check, finish, note
 from rigs.live_cluster import Client, Load, ask, cluster, is_primary, is_whole, node_id
 from rigs.live_nodes import Node, children, end_children, wait_for
 from rigs.raft_cluster import RAFT, has_one_log
+from rigs.resp import Connection
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 VERSION = sys.argv[1]
@@ -379,6 +380,38 @@ def upgrade_lww(old):
     write_at_each([nodes[2]], wanted, "lww: the new program alone has all data from the old program's folder")
 
 
+def reuse_emptied_hashes(old):
+    """Members drop the expiry of an empty hash at different times. A new hash must not get it at the later one."""
+    nodes = start_cluster(old, "emptied", ["0-16383"], 2, "--replication", "lww")
+    write_at_each(nodes, {}, "emptied: two old members take writes")
+    stop(nodes[0])
+    nodes[0].orreryd = NEW
+    nodes[0].start()
+    assert wait_for(lambda: ask(nodes[0].port, "SET", "probe", "1") == b"OK", 60)
+    empty = [f"emptied:{i}" for i in range(600)]
+    written = []
+
+    def kept():
+        return sum(int(re.search(rb"lww_tombstones:(\d+)", ask(node.port, "INFO", "lww"))[1]) for node in nodes)
+
+    def write_until_dropped():
+        for node in nodes if empty else []:
+            written.append(empty.pop())
+            assert ask(node.port, "HSET", written[-1], "new", "1") == 1
+        return kept() == 0
+
+    def wrong():
+        return [(node.orreryd, key) for node in nodes for key in written if ask(node.port, "TTL", key) != -1]
+
+    client = Connection(nodes[0].port, 60.0)
+    for key in empty:
+        for words in ("HSET", key, "old", "1"), ("EXPIRE", key, 3600), ("HDEL", key, "old"):
+            assert client.ask(*words) == 1
+    assert client.ask("WAIT", 1, 0) == 1 and wait_for(kept, 60) and wait_for(write_until_dropped, 120)
+    check(wait_for(lambda: not wrong(), 5), "emptied: no new hash has the expiry of the previous one", wrong())
+    end_children()
+
+
 def change_to_lww(old, name, primary):
     """An async shard changes to lww with its data. Its second member runs the new program.
 
@@ -425,6 +458,7 @@ def main():
         if VERSION == "0.2.0":
             switch_to_raft(old)
             end_children()
+            reuse_emptied_hashes(old)
         if VERSION != "0.1.0":
             change_to_lww(old, "old-primary", 0)
             change_to_lww(old, "new-primary", 1)
