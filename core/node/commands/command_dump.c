@@ -168,7 +168,9 @@ read_ttl(OrrCommandContext *context, Restore *wish)
         return false;
     }
     if (ttl < 0 || (!wish->absolute && ttl > INT64_MAX - context->wall_ms)) {
-        orr_reply_error(context->reply, "ERR Invalid TTL value, must be >= 0");
+        orr_reply_error(context->reply, ttl < 0
+                                            ? "ERR Invalid TTL value, must be >= 0"
+                                            : "ERR invalid expire time in 'restore' command");
         return false;
     }
     wish->expire_ms = ttl == 0         ? ORR_EXPIRE_NEVER
