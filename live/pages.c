@@ -204,7 +204,7 @@ why_not_ready(const OrrNodeView *view)
     if (view->role == ORR_ROLE_PRIMARY && !view->serving) {
         return "this primary is fenced";
     }
-    if (view->role == ORR_ROLE_PRIMARY && view->disk_failed) {
+    if (view->disk_failed) {
         return "the disk takes no writes";
     }
     if (view->role == ORR_ROLE_REPLICA && view->loading) {

@@ -220,7 +220,7 @@ _/healthz_
 	200 while the process responds
 
 _/readyz_
-	200 while the node serves: a primary with a valid lease and a disk that accepts writes, or a replica that follows its
+	200 while the node's disk accepts writes, and it is a primary with a valid lease or a replica that follows its
 	primary. With _coordination: raft_, a node that has lost its disk also waits until its former self is no voter. Otherwise 503 and the reason. A second line warns if the shard had data and restarted without any, until an
 	operator sends *CLUSTER LEDGER ACKNOWLEDGE*
 

@@ -139,6 +139,11 @@ def hands_over(program, work):
     note(there and wait_for(lambda: takes_writes(well), 20), "a replica that can write takes over")
     kept = sum(well.says("STRLEN", "alone%d" % i) == ":10000\r\n" for i in range(count))
     note(kept == count, "with all that was acknowledged: %s of %d" % (kept, count))
+    for i in range(count):  # The data now exceed the largest file that the first node can write.
+        well.says("SET", "later%d" % i, "v" * 10000)
+    note(wait_for(lambda: "master_link_status:up" in full.says("INFO", "replication") and
+                  full.get("/readyz") == (503, "the disk takes no writes\n"), 20),
+         "a replica with a full disk cannot take over, and is not ready: %r" % (full.get("/readyz"),))
 
 
 def comes_back_empty(program, work):
