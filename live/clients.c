@@ -506,6 +506,22 @@ live_clients_stop(LiveClients *clients)
     close_port(&clients->secure);
 }
 
+static gboolean
+has_unsent(gpointer key, gpointer value, gpointer user)
+{
+    const Client *client = value;
+
+    (void)key;
+    (void)user;
+    return client->class != LIVE_CLASS_PUBSUB && live_stream_has_unsent(client->stream);
+}
+
+bool
+live_clients_have_unsent(const LiveClients *clients)
+{
+    return g_hash_table_find(clients->by_id, has_unsent, NULL) != NULL;
+}
+
 static void
 drop_client(gpointer key, gpointer value, gpointer user)
 {

@@ -60,5 +60,8 @@ bool live_clients_is_local(const LiveClients *clients, uint64_t client);
 size_t live_clients_unread_size(void *clients, uint64_t id);
 /* Takes no new ones. */
 void live_clients_stop(LiveClients *clients);
+/* True if a client has replies that closing its connection would drop. Subscribers do not
+ * count. */
+bool live_clients_have_unsent(const LiveClients *clients);
 
 #endif

@@ -2,6 +2,8 @@
 
 #include <glib.h>
 
+#define LAST_REPLIES_NS (2 * ORR_NS_PER_S)
+
 /* The timer is moved only when it would come too late, as the simulator's deadline is. */
 static void
 plan_deadline(LiveDriver *self)
@@ -59,7 +61,8 @@ live_driver_deliver(LiveDriver *self, const OrrEvent *event)
     OrrNow now = live_loop_now();
     OrrStatus status;
 
-    if (self->is_stopping && event->type != ORR_EVENT_STORED) {
+    if (self->is_stopping ? event->type != ORR_EVENT_STORED
+                          : self->replies_until_ns != 0 && event->type == ORR_EVENT_REQUEST) {
         return ORR_REFUSED;
     }
     g_assert(!self->stepping); /* whatever is performed answers later, never from inside */
@@ -83,14 +86,22 @@ live_driver_flush(LiveDriver *self)
 }
 
 void
-live_driver_stop(LiveDriver *self)
+live_driver_stop(LiveDriver *self, bool owes_replies)
 {
-    self->is_stopping = true;
+    OrrTime now_ns = live_loop_now().mono_ns;
+
+    if (self->replies_until_ns == 0) {
+        self->replies_until_ns = now_ns + LAST_REPLIES_NS;
+    }
+    bool is_late = now_ns >= self->replies_until_ns;
+
+    self->is_stopping |= !owes_replies || is_late;
     live_files_flush(self->files);
-    if (live_files_idle(self->files)) {
+    if (self->is_stopping && live_files_idle(self->files) &&
+        (is_late || !live_clients_have_unsent(self->clients))) {
         live_loop_stop(self->loop);
     } else {
-        live_timer_set(self->again, live_loop_now().mono_ns + ORR_NS_PER_MS);
+        live_timer_set(self->again, now_ns + ORR_NS_PER_MS);
     }
 }
 

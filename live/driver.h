@@ -36,7 +36,8 @@ typedef struct LiveDriver {
     LiveTimer *again;    /* wakes the loop for work that must not wait for an event */
     OrrTime deadline_ns; /* that the timer is set to */
     bool stepping;
-    bool is_stopping; /* The machine gets only the results of its stores. */
+    OrrTime replies_until_ns; /* If it is not 0, the machine gets no more requests. */
+    bool is_stopping;         /* The machine gets only the results of its stores. */
 } LiveDriver;
 
 void live_driver_init(LiveDriver *self, LiveLoop *loop, const LiveMachine *machine, void *user);
@@ -48,8 +49,9 @@ void live_driver_clear(LiveDriver *self);
 OrrStatus live_driver_deliver(LiveDriver *self, const OrrEvent *event);
 /* The owner calls this before the loop waits. */
 void live_driver_flush(LiveDriver *self);
-/* The owner calls this after each live_driver_flush() once the machine has left. It stops the
- * loop when all stores have ended. No client or peer can start another meanwhile. */
-void live_driver_stop(LiveDriver *self);
+/* The owner calls this after each live_driver_flush() once the machine has left. It passes on
+ * no more requests, and other events only while the machine `owes_replies`. It stops the loop
+ * when all stores have ended and the replies are sent. It waits for replies for 2 s at most. */
+void live_driver_stop(LiveDriver *self, bool owes_replies);
 
 #endif

@@ -317,7 +317,7 @@ before_wait(void *user)
     live_desk_work(host->desk);
     live_driver_flush(&host->driver);
     if (host->leaving && !is_handing_over(host)) {
-        live_driver_stop(&host->driver);
+        live_driver_stop(&host->driver, orr_node_is_forwarding(host->node));
     }
 }
 

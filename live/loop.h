@@ -100,6 +100,8 @@ void live_stream_names(const LiveStream *stream, OrrAddress *remote, OrrAddress 
 void live_stream_write(LiveStream *stream, OrrBytes bytes);
 /* Bytes that are queued. */
 size_t live_stream_pending(const LiveStream *stream);
+/* True if this process or the kernel has bytes that have yet to be sent. */
+bool live_stream_has_unsent(const LiveStream *stream);
 /* Stops or goes on reading. */
 void live_stream_pause(LiveStream *stream, bool pause);
 /* Reads no more, sends what is queued, then closes; closed() follows. */

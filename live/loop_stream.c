@@ -2,7 +2,9 @@
 #include "loop_private.h"
 
 #include <errno.h>
+#include <linux/sockios.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 
 #define END_TIMEOUT_MS 10000u   /* for the last bytes to be taken */
 #define KEEPALIVE_S 60u         /* until somebody says otherwise */
@@ -229,6 +231,18 @@ live_stream_pending(const LiveStream *stream)
 {
     return stream->queue->len + (stream->sending != NULL ? stream->sending->len : 0) +
            (stream->tls != NULL ? live_tls_waiting(stream->tls) : 0);
+}
+
+bool
+live_stream_has_unsent(const LiveStream *stream)
+{
+    uv_os_fd_t fd;
+    int size = 0;
+
+    if (stream->closing || uv_fileno((const uv_handle_t *)&stream->uv, &fd) != 0) {
+        return false;
+    }
+    return live_stream_pending(stream) > 0 || (ioctl(fd, SIOCOUTQNSD, &size) == 0 && size > 0);
 }
 
 /* Reading */

@@ -238,6 +238,7 @@ lines, and *log-file* names the file.
 
 *SIGTERM, SIGINT*
 	Stop: accept no more clients, hand over to an up-to-date replica if there is one, and sync acknowledged writes to disk.
+	The node then runs no more requests, and waits up to 2 s until it has sent the answers of those that it has run or forwarded.
 
 *SIGHUP*
 	Read configuration file and certificates again, and open the log again. Changes by *CONFIG SET* that *CONFIG REWRITE*

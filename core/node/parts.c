@@ -170,7 +170,7 @@ static const Part parts[] = {
     {.begin = orr_node_forward_begin,
      .free = orr_node_forward_free,
      .settle = orr_forward_settle,
-     .waits = orr_node_forward_waits,
+     .waits = orr_node_is_forwarding,
      .rest_deadline = orr_forward_deadline},
     {.begin = orr_node_observe_begin, .free = orr_node_observe_free},
     {.begin = orr_node_clients_begin,

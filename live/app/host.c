@@ -185,7 +185,7 @@ before_wait(void *user)
 
     live_driver_flush(&self->driver);
     if (self->has_left) {
-        live_driver_stop(&self->driver);
+        live_driver_stop(&self->driver, false);
     }
 }
 

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""A node with `appendfsync: always` gets SIGTERM while a client keeps reading and writing.
+"""Nodes get SIGTERM while clients write. They keep what they have acknowledged, and answer what they have run.
 
     live_stop.py ORRERYD
 """
 import os
 import shutil
+import signal
 import socket
 import sys
 import tempfile
@@ -13,7 +14,7 @@ import threading
 from rigs import live_nodes
 from rigs.checks import check, finish
 from rigs.live_nodes import Node, wait_for
-from rigs.resp import TextConnection
+from rigs.resp import Connection, TextConnection, encode
 
 WORK = tempfile.mkdtemp(prefix="stop-")
 SIZE = 3 << 19
@@ -37,7 +38,7 @@ def write_until_stopped(node):
             return max(counts)
 
 
-def main():
+def keeps_acknowledged_writes():
     node = Node(os.path.abspath(sys.argv[1]), WORK, "n", ["--slots", "0-16383", "--appendfsync", "always"])
     acknowledged = 0
     codes = []
@@ -54,8 +55,58 @@ def main():
     check(losses == 0, "each start has the acknowledged writes")
 
 
+def begin_stop(node):
+    """Returns when the node has closed its port for new clients."""
+    def refuses():
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", node.port)) != 0
+
+    node.process.terminate()
+    assert wait_for(refuses, 60)
+
+
+def last_answer(client, count):
+    try:
+        return [client.read() for _ in range(count)][-1]
+    except (OSError, ValueError) as error:
+        return error
+
+
+def answers_a_late_reader():
+    node = Node(os.path.abspath(sys.argv[1]), WORK, "late", ["--slots", "0-16383"])
+    node.start()
+    assert wait_for(lambda: node.get("/readyz")[0] == 200, 60)
+    other = TextConnection(node.port)
+    other.ask("SETRANGE", "large", 60000, "x")
+    client = Connection(node.port, 60.0, receive_buffer=4096)
+    client.socket.sendall(encode("MULTI") + encode("GET", "large") * 200 + encode("INCR", "{large}:count") + encode("EXEC"))
+    assert wait_for(lambda: other.ask("EXISTS", "{large}:count") == 1, 60)
+    begin_stop(node)
+    answer = last_answer(client, 203)
+    check(isinstance(answer, list) and answer[-1] == 1, "a client that reads after SIGTERM gets its answers", str(answer)[:80])
+    node.process.wait(60)
+
+
+def answers_a_forwarded_write():
+    entry, owner = nodes = [Node(os.path.abspath(sys.argv[1]), WORK, name, [], node_timeout="60s") for name in ("entry", "owner")]
+    for node, slots in zip(nodes, ("0-8191", "8192-16383")):
+        node.start("--cluster", "c", "--slots", slots, "--hash-slot-by", "field", "--heartbeat", "200ms", "--seeds",
+                   f"127.0.0.1:{entry.port}@{entry.bus}")
+    assert wait_for(lambda: TextConnection(entry.port).ask("HSET", "h", "a", 1) in (0, 1), 60)
+    client = TextConnection(entry.port)
+    owner.process.send_signal(signal.SIGSTOP)
+    client.socket.sendall(encode("PING") + encode("HINCRBY", "h", "a", 1))
+    client.read()
+    begin_stop(entry)
+    owner.process.send_signal(signal.SIGCONT)
+    answer = last_answer(client, 1)
+    check(answer == 2, "a node that stops answers the write that it has forwarded", answer)
+
+
 try:
-    main()
+    keeps_acknowledged_writes()
+    answers_a_late_reader()
+    answers_a_forwarded_write()
 finally:
     live_nodes.end_children()
     shutil.rmtree(WORK, ignore_errors=True)

@@ -35,6 +35,9 @@ ORR_API void orr_node_free(OrrNode *node);
  * start until orr_node_is_restored() has returned false. */
 ORR_API void orr_node_set_restored(OrrNode *node);
 ORR_API bool orr_node_is_restored(const OrrNode *node);
+/* True while a client's command waits for the answer of another node. A host that stops now
+ * leaves that client in doubt whether its write took effect. */
+ORR_API bool orr_node_is_forwarding(const OrrNode *node);
 /* Call it before BOOT. A node without files that has a `cluster` and peers then waits for two
  * heartbeats after the seeds have answered, unless a member with data has. The members of an
  * earlier cluster can reach it meanwhile. Without the call, seeds that have all lost their

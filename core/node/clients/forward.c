@@ -677,7 +677,7 @@ orr_node_forward_free(OrrNode *node)
 }
 
 bool
-orr_node_forward_waits(const OrrNode *node)
+orr_node_is_forwarding(const OrrNode *node)
 {
     return node->forward.list->len > 0;
 }

@@ -21,7 +21,6 @@ typedef struct OrrForwards {
 
 void orr_node_forward_begin(OrrNode *node);
 void orr_node_forward_free(OrrNode *node);
-bool orr_node_forward_waits(const OrrNode *node);
 
 void orr_forward_guest_free(OrrNode *node); /* forward_run.c */
 void orr_expiries_free(OrrExpiries *expiries);
