@@ -140,7 +140,8 @@ static void
 list_dead(OrrLww *self, const Item *item, void *names)
 {
     if (orr_versioned_read(&item->value, self->now.wall_ms).kind == ORR_READING_NONE &&
-        !orr_lww_is_held(self, item->name.key)) {
+        !orr_lww_is_held(self, item->name.key) &&
+        !orr_lww_awaits_fields(self, item->name.key)) {
         orr_put_name(names, &item->name);
         if (lww_is_expired(&item->value, self->now.wall_ms)) {
             self->sweep.deadline_ms =

@@ -5,6 +5,8 @@
 #include "data/keyspace_replay.h"
 #include "lww/renames.h"
 
+#include <orrery/slots.h>
+
 #define HURRY_BEATS 6 /* enough for a write to reach the floor */
 #define PART_FLAG (INT64_C(1) << 46)
 /* Beyond so many sizes, the member forgets all and learns them anew. */
@@ -311,6 +313,26 @@ orr_lww_part_flag(OrrLww *self, const OrrLwwName *field)
                                                                     : ORR_EXPIRE_NEVER;
 }
 
+void
+orr_lww_begin_part(OrrLww *self, const OrrId *from, const OrrLwwName *name)
+{
+    uint64_t hash = orr_xxh3(name->key, 0);
+
+    self->cache.begins_part = self->cache.on_part(self->config.sink.context, from, name);
+    if (self->cache.begins_part && !name->is_field) {
+        g_hash_table_add(self->cache.persisted, g_memdup2(&hash, sizeof hash));
+    } else {
+        g_hash_table_remove(self->cache.persisted, &hash);
+    }
+}
+
+bool
+orr_lww_awaits_fields(const OrrLww *self, OrrBytes key)
+{
+    return g_hash_table_size(self->cache.persisted) > 0 &&
+           g_hash_table_contains(self->cache.persisted, &(uint64_t){orr_xxh3(key, 0)});
+}
+
 static bool
 report_part(const OrrValue *stored, void *context)
 {
@@ -326,12 +348,38 @@ report_part(const OrrValue *stored, void *context)
     return true;
 }
 
+static void
+list_persisted(OrrLww *self, const Item *item, void *names)
+{
+    (void)self;
+    if (!item->name.is_field && !lww_has_value(&item->value) &&
+        orr_lww_is_set(&item->value.expiry.stamp) && item->value.expiry.expire_ms == 0) {
+        orr_put_name(names, &item->name);
+    }
+}
+
+static void
+report_persisted(OrrLww *self, const Item *head, void *context)
+{
+    (void)context;
+    if (!orr_lww_has_live_field(self, &head->name, -1)) {
+        orr_lww_begin_part(self, NULL, &head->name);
+        self->cache.begins_part = false;
+    }
+}
+
 void
 orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part)
 {
+    g_autoptr(GByteArray) names = g_byte_array_new();
     uint64_t cursor = 0;
 
     lww->cache.on_part = on_part;
+    g_hash_table_remove_all(lww->cache.persisted);
+    if (lww->cache.evicted) {
+        orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, list_persisted, names);
+        orr_lww_each(lww, names, report_persisted, NULL);
+    }
     if (!lww->cache.had_parts) {
         return;
     }
@@ -347,6 +395,7 @@ orr_lww_end_part(OrrLww *lww, OrrBytes key)
     OrrLwwName name = orr_lww_name(lww, key, NULL);
     OrrValue hash;
 
+    g_hash_table_remove(lww->cache.persisted, &(uint64_t){orr_xxh3(key, 0)});
     if (find_part(lww, &name, &hash)) {
         OrrRecord record = {.kind = ORR_RECORD_EXPIRE,
                             .slot = name.slot,

@@ -15,5 +15,9 @@ void orr_lww_note_refill(OrrLww *self, Peer *peer);
 void orr_lww_inherit_evictions(OrrLww *self, const Peer *source);
 /* The `expire_ms` for the next record of a field in the store. It flags a part of a hash. */
 int64_t orr_lww_part_flag(OrrLww *self, const OrrLwwName *field);
+/* Tells the host that the first field of a hash, or its PERSIST, has arrived. */
+void orr_lww_begin_part(OrrLww *self, const OrrId *from, const OrrLwwName *name);
+/* True if only the PERSIST of this hash is here, and the host waits for its fields. */
+bool orr_lww_awaits_fields(const OrrLww *self, OrrBytes key);
 
 #endif

@@ -49,7 +49,8 @@ void orr_lww_hurry(OrrLww *lww, OrrNow now);
 /* `on_part` gets the context of the sink when the first field of a hash, or its PERSIST,
  * arrives from another member, and the fields may have been evicted. It must not call the
  * machine. If it returns true, the store flags the hash as a part until orr_lww_end_part().
- * orr_lww_watch_parts() calls it for each flagged hash, with `from` NULL. */
+ * orr_lww_watch_parts() calls it with `from` NULL for each flagged hash, and for each PERSIST
+ * without fields. */
 typedef bool (*OrrLwwPartFunc)(void *context, const OrrId *from, const OrrLwwName *name);
 void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 void orr_lww_end_part(OrrLww *lww, OrrBytes key);

@@ -115,6 +115,7 @@ orr_lww_new(const OrrLwwConfig *config)
     self->sweep.cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
     self->purge.all = g_ptr_array_new_with_free_func(orr_lww_purge_free);
     self->cache.large = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+    self->cache.persisted = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     self->compare.held_keys = g_hash_table_new(NULL, NULL);
     self->batch_size = ORR_LWW_BATCH_SIZE;
     make_buffers(self);
@@ -155,6 +156,7 @@ orr_lww_free_but_store(OrrLww *lww)
     g_ptr_array_unref(lww->arrays);
     g_ptr_array_unref(lww->byte_arrays);
     g_hash_table_unref(lww->cache.large);
+    g_hash_table_unref(lww->cache.persisted);
     g_hash_table_unref(lww->compare.held_keys);
     orr_lww_spread_clear(lww);
     g_free(lww->dropped.table);

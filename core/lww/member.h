@@ -273,8 +273,9 @@ struct OrrLww {
         bool evicted;
         unsigned hurry_beats;
         OrrLwwPartFunc on_part;
-        GHashTable *large; /* evict.c has the sizes of large evicted hashes here. */
-        size_t room;       /* See orr_lww_set_room(). */
+        GHashTable *large;     /* evict.c has the sizes of large evicted hashes here. */
+        GHashTable *persisted; /* The host awaits the first field of these hashes. */
+        size_t room;           /* See orr_lww_set_room(). */
         size_t reserve;
         bool had_parts;   /* The store may have a hash that is flagged as a part. */
         bool begins_part; /* The field that is being stored is only a part of its hash. */

@@ -398,7 +398,8 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
         return true;
     }
     if (!source->wanted && item->digest == 0 && !orr_lww_has_room_for(self, item->name.key) &&
-        orr_lww_is_within(self->seen, news) && !orr_lww_has_live_field(self, &item->name, -1)) {
+        orr_lww_is_within(self->seen, news) && !orr_lww_has_live_field(self, &item->name, -1) &&
+        !orr_lww_awaits_fields(self, item->name.key)) {
         orr_lww_forget_refills(self);
         return true; /* evicted */
     }
@@ -568,8 +569,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     if (self->cache.evicted && self->cache.on_part != NULL && source->peer != NULL &&
         ((sequel.valued && name->is_field) || persists_hash(item, &result)) &&
         !orr_lww_has_live_field(self, name, -1)) {
-        self->cache.begins_part =
-            self->cache.on_part(self->config.sink.context, &source->peer->id, name);
+        orr_lww_begin_part(self, &source->peer->id, name);
     }
     (void)orr_lww_put(self, item, &result, ORR_LWW_MERGED);
     self->cache.begins_part = false;

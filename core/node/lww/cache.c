@@ -32,9 +32,10 @@ typedef struct Part {
     OrrTime began_at; /* The first field arrived then. */
     OrrId mate;       /* It is none after a restart. */
     Stage stage;
-    unsigned retries; /* So often the node has turned to the next mate. */
-    bool is_last;     /* the mate has evicted the hash, too */
-    OrrBytes key;     /* its bytes follow, with their size before them */
+    unsigned retries;  /* So often the node has turned to the next mate. */
+    bool is_last;      /* the mate has evicted the hash, too */
+    bool is_persisted; /* A PERSIST has arrived before any field. */
+    OrrBytes key;      /* its bytes follow, with their size before them */
 } Part;
 
 /* Room */
@@ -275,6 +276,7 @@ orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
     }
     if (part != NULL) { /* The fields so far have been evicted or deleted. */
         part->began_at = node->now.mono_ns;
+        part->is_persisted = !name->is_field;
         part->stage = part->stage == STAGE_COMPARED ? STAGE_LARGE : part->stage;
         return true;
     }
@@ -291,6 +293,7 @@ orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
                    .link.data = part,
                    .mate = from != NULL ? *from : ORR_ID_NONE,
                    .stage = from != NULL ? STAGE_ASKED : STAGE_GIVEN_UP,
+                   .is_persisted = !name->is_field,
                    .began_at = node->now.mono_ns,
                    .due_at = node->now.mono_ns + PART_WAIT_NS,
                    .key = orr_bytes((uint8_t *)(part + 1) + body.used, key.size)};
@@ -361,17 +364,30 @@ find_hash(const OrrNode *node, const Part *part, OrrValue *hash)
            hash->type == ORR_KEY_HASH;
 }
 
+/* True if only the PERSIST of a hash is here, and the policy protects the hash. A later delete
+ * or expiry replaces the PERSIST. */
+static bool
+awaits_first_field(const OrrNode *node, const Part *part)
+{
+    OrrVersioned head;
+
+    return part->is_persisted && !part->is_last && !evicts_all_keys(node) &&
+           orr_lww_get(node->lww.machine, part->key, &head) == ORR_OK &&
+           head.expiry.stamp.wall_ms != 0 && head.expiry.expire_ms == 0;
+}
+
 /* A part that the policy does not let go stays hidden until a mate or a comparison completes
  * it. That holds for a hash without an expiry, too: it may have had one when it was evicted. */
 static void
 evict_part(OrrNode *node, Part *part)
 {
     OrrValue hash;
+    bool has_fields = find_hash(node, part, &hash);
     bool ends;
 
-    if (!find_hash(node, part, &hash)) {
+    if (!has_fields && !awaits_first_field(node, part)) {
         ends = true;
-    } else if (is_cache(node) && (part->is_last || is_evictable(node, &hash))) {
+    } else if (has_fields && is_cache(node) && (part->is_last || is_evictable(node, &hash))) {
         ends = orr_node_lww_evict(node, part->key);
     } else {
         OrrStatus status = fetch_rest(node, part);

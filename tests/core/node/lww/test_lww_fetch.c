@@ -81,6 +81,56 @@ test_a_part_without_an_expiry_stays_hidden(void)
     box_free(box);
 }
 
+/* The hash is too large for one answer, and node 0 has no room for it. A move or a change to
+ * async would lose it if node 0 went on taking it for evicted. */
+static void
+test_a_full_member_fetches_a_large_hash_after_its_persist(void)
+{
+    for (int run = 0; run < 3; run++) {
+        bool keeps = run > 0;
+        OrrSettings settings = lww_settings();
+        OrrVersioned head = {0};
+        g_autofree char *value = g_strnfill(50000, 'v');
+        Box *box;
+
+        settings.maxmemory = 64u << 20;
+        settings.maxmemory_policy =
+            keeps ? ORR_EVICTION_VOLATILE_LRU : ORR_EVICTION_ALLKEYS_LRU;
+        box = boot(1, settings);
+        for (int i = 0; i < 50; i++) {
+            T_STR_EQ(say(box, 1, "HSET h %d %s", i, value), "1");
+        }
+        for (int i = 0; i < 10; i++) {
+            T_STR_EQ(say(box, 1, "SET filler%d %s", i, value), "OK");
+        }
+        T_STR_EQ(say(box, 1, "EXPIRE h 900"), "1");
+        box_run(box, 4 * SECOND);
+        evict(box, 0, "h");
+        box->nodes[0].node->config.settings.maxmemory =
+            orr_node_data_used(box->nodes[0].node) + 20000;
+        box_run(box, SECOND);
+        T_STR_EQ(say(box, 0, "HLEN h"), "0");
+
+        (void)box_command(box, 1, "PERSIST h");
+        while (run == 2 && (head.expiry.stamp.wall_ms == 0 || head.expiry.expire_ms != 0)) {
+            box_run(box, MS / 100);
+            (void)orr_lww_get(orr_node_lww(box->nodes[0].node), orr_bytes_of_string("h"),
+                              &head);
+        }
+        if (run == 2) { /* Node 0 restarts before it has any field. */
+            box_cut(box, 0, 1, true);
+            box_cut(box, 0, 2, true);
+            box_run(box, 2 * SECOND);
+            box->nodes[0].config.settings = box->nodes[0].node->config.settings;
+            restart(box, 0);
+            heal(box);
+        }
+        box_run(box, 10 * SECOND);
+        T_STR_EQ(await(box, 0, "HLEN h", ""), keeps ? "50" : "0");
+        box_free(box);
+    }
+}
+
 /* A third member has the whole hash, so nobody waits for the silent sender. */
 static void
 test_another_member_completes_a_part(void)
@@ -318,6 +368,7 @@ static const Test TESTS[] = {
     TEST(test_an_evicted_counter_stays_expired_without_a_fetch),
     TEST(test_a_part_stays_hidden_without_an_answer),
     TEST(test_a_part_without_an_expiry_stays_hidden),
+    TEST(test_a_full_member_fetches_a_large_hash_after_its_persist),
     TEST(test_another_member_completes_a_part),
     TEST(test_a_part_can_be_deleted),
     TEST(test_a_command_fetches_no_part),
