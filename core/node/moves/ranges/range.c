@@ -248,10 +248,11 @@ may_be_last_copy(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRe
            (node->context.members->voters_named || !orr_id_equal(&owner->shard, &move->shard));
 }
 
-void
+bool
 orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
 {
     g_autoptr(GArray) owners = orr_range_owners(node, move->slots);
+    bool drops = false;
 
     g_array_set_size(move->round.doomed, 0);
     for (guint i = 0; i < owners->len; i++) {
@@ -260,6 +261,7 @@ orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
         if (!all && keeps_keys(node, move, owner) && !is_copy_outdated(node, move, owner)) {
             continue;
         }
+        drops = true;
         if (!all && may_be_last_copy(node, move, owner)) {
             orr_replication_lose_keys(node->replication, &owner->range, 0, node->out);
         }
@@ -272,6 +274,7 @@ orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
             orr_range_flush(node, owner->range);
         }
     }
+    return drops;
 }
 
 void
@@ -282,14 +285,16 @@ orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
     orr_range_end_pause(node, move);
     move->was_handing_over = move->view.state == ORR_RANGE_HANDING_OVER;
     orr_range_enter(node, move, ORR_RANGE_CLEANING);
-    if (move->listed) {
-        orr_range_delete(node, move, all);
+    bool drops = move->listed && orr_range_delete(node, move, all);
+
+    /* A replica may lack the last deletes, and so have keys although this node had none. */
+    if (drops) {
+        orr_missed_note_export(node, move->slots);
     }
     if (orr_replication_offset(node->replication) == offset && move->round.doomed->len == 0) {
         orr_range_unlist(node, move);
     } else {
         orr_range_barrier_set(node, move, true);
-        orr_missed_note_export(node, move->slots);
     }
 }
 

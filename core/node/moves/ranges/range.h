@@ -210,8 +210,8 @@ void orr_range_forget_failure(OrrRangeMove *move);
 void orr_range_end(OrrNode *node, OrrRangeMove *move);
 void orr_range_flush(OrrNode *node, OrrSlotRange range);
 /* Deletes the keys of slots that other shards own, or with `all` of all its slots. Under lww
- * the next barrier does that. */
-void orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all);
+ * the next barrier does that. Returns false if no slot is to lose its keys. */
+bool orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all);
 /* The same; the move ends when disk and replicas have that. */
 void orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all);
 void orr_range_barrier_set(OrrNode *node, OrrRangeMove *move, bool sync);
