@@ -188,7 +188,8 @@ orr_lww_is_waited_for(const OrrLww *self, const Peer *peer)
 {
     guint present = 1;
 
-    if (peer->is_cache && silent_ns(self, peer) >= SILENT_NS && orr_lww_is_pressed(self)) {
+    if (peer->is_cache && silent_ns(self, peer) >= SILENT_NS && orr_lww_is_pressed(self) &&
+        !self->cache.needs_peers) {
         return false;
     }
     if (is_present(self, peer) || orr_lww_is_backed_by(self, peer)) {

@@ -407,6 +407,12 @@ orr_lww_end_part(OrrLww *lww, OrrBytes key)
     }
 }
 
+void
+orr_lww_set_needs_peers(OrrLww *lww, bool needs_peers)
+{
+    lww->cache.needs_peers = needs_peers;
+}
+
 /* Even a full member takes all fields of a hash of which it has one. */
 OrrStatus
 orr_lww_fetch_rest(OrrLww *lww, const OrrId *from, OrrTime since_ns)

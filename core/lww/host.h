@@ -53,6 +53,9 @@ void orr_lww_hurry(OrrLww *lww, OrrNow now);
  * without fields. */
 typedef bool (*OrrLwwPartFunc)(void *context, const OrrId *from, const OrrLwwName *name);
 void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
+/* The host lacks data that it may not evict, and a rebuild from this member would delete them
+ * at a peer. So a full member waits for silent peers as long as one with room does. */
+void orr_lww_set_needs_peers(OrrLww *lww, bool needs_peers);
 void orr_lww_end_part(OrrLww *lww, OrrBytes key);
 /* Returns ORR_OK if this member has fetched all fields that a peer has of the hashes that have
  * been here since `since_ns`. Otherwise it asks for a comparison (ORR_AGAIN), or the peer is

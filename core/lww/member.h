@@ -273,6 +273,7 @@ struct OrrLww {
         bool evicted;
         unsigned hurry_beats;
         OrrLwwPartFunc on_part;
+        bool needs_peers;      /* See orr_lww_set_needs_peers(). */
         GHashTable *large;     /* evict.c has the sizes of large evicted hashes here. */
         GHashTable *persisted; /* The host awaits the first field of these hashes. */
         size_t room;           /* See orr_lww_set_room(). */

@@ -34,7 +34,7 @@ typedef struct Part {
     Stage stage;
     unsigned retries;  /* So often the node has turned to the next mate. */
     bool is_last;      /* the mate has evicted the hash, too */
-    bool is_persisted; /* A PERSIST has arrived before any field. */
+    bool is_persisted; /* The part began with a PERSIST, or before a restart. */
     OrrBytes key;      /* its bytes follow, with their size before them */
 } Part;
 
@@ -80,6 +80,8 @@ orr_lww_cache_update(OrrNode *node)
                      most / 8 * (8 - FULL_EIGHTHS));
     orr_lww_set_cache(node->lww.machine, orr_node_lww_now(node), is_cache(node));
     orr_lww_set_full(node->lww.machine, is_full(node));
+    orr_lww_set_needs_peers(node->lww.machine,
+                            node->lww.inside->cache.persisted > 0 && !evicts_all_keys(node));
 }
 
 /* True if some memory becomes free when the mates have confirmed more. */
@@ -276,7 +278,8 @@ orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
     }
     if (part != NULL) { /* The fields so far have been evicted or deleted. */
         part->began_at = node->now.mono_ns;
-        part->is_persisted = !name->is_field;
+        self->cache.persisted += !name->is_field && !part->is_persisted;
+        part->is_persisted |= !name->is_field;
         part->stage = part->stage == STAGE_COMPARED ? STAGE_LARGE : part->stage;
         return true;
     }
@@ -298,6 +301,7 @@ orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
                    .due_at = node->now.mono_ns + PART_WAIT_NS,
                    .key = orr_bytes((uint8_t *)(part + 1) + body.used, key.size)};
     orr_put_bytes(&body, key);
+    self->cache.persisted += part->is_persisted;
     g_hash_table_add(self->cache.parts, part);
     g_queue_push_tail_link(&self->cache.due, &part->link);
     if (from != NULL) {
@@ -310,6 +314,7 @@ static void
 end_part(OrrNode *node, Part *part)
 {
     orr_lww_end_part(node->lww.machine, part->key);
+    node->lww.inside->cache.persisted -= part->is_persisted;
     g_queue_unlink(&node->lww.inside->cache.due, &part->link);
     g_hash_table_remove(node->lww.inside->cache.parts, part);
     orr_node_unpark(node);

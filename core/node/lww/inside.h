@@ -159,6 +159,7 @@ typedef struct OrrLwwInside {
         GHashTable *parts;  /* of cache.c, by a hash of the key; never walked; or NULL */
         GPtrArray *fetches; /* of forwarded_fetch.c, the oldest first; or NULL */
         GQueue due;         /* the same parts, by time */
+        unsigned persisted; /* So many parts have `is_persisted`. */
         bool takes_whole;   /* the machine merges whole keys now */
         OrrTime wait_until; /* commands wait for room until then; 0: there was room */
         bool has_verdict;   /* for the command that is being admitted */

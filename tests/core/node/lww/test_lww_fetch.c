@@ -81,54 +81,99 @@ test_a_part_without_an_expiry_stays_hidden(void)
     box_free(box);
 }
 
-/* The hash is too large for one answer, and node 0 has no room for it. A move or a change to
- * async would lose it if node 0 went on taking it for evicted. */
+/* Node 0 has evicted h, which is too large for one answer, and has no room for it. */
+static Box *
+boot_without_large_hash(OrrEviction policy)
+{
+    OrrSettings settings = lww_settings();
+    g_autofree char *value = g_strnfill(50000, 'v');
+    OrrNode *node;
+    Box *box;
+
+    settings.maxmemory = 64u << 20;
+    settings.maxmemory_policy = policy;
+    box = boot(1, settings);
+    node = box->nodes[0].node;
+    for (int i = 0; i < 50; i++) {
+        T_STR_EQ(say(box, 1, "HSET h %d %s", i, value), "1");
+    }
+    for (int i = 0; i < 10; i++) {
+        T_STR_EQ(say(box, 1, "SET filler%d %s", i, value), "OK");
+    }
+    T_STR_EQ(say(box, 1, "EXPIRE h 900"), "1");
+    box_run(box, 4 * SECOND);
+    evict(box, 0, "h");
+    node->config.settings.maxmemory = orr_node_data_used(node) + 20000;
+    box->nodes[0].config.settings = node->config.settings;
+    box_run(box, SECOND);
+    T_STR_EQ(say(box, 0, "HLEN h"), "0");
+    return box;
+}
+
+/* Node 0 gets the PERSIST, and is cut off before it has a field. */
+static void
+persist_and_cut(Box *box)
+{
+    OrrVersioned head = {0};
+
+    (void)box_command(box, 1, "PERSIST h");
+    while (head.expiry.stamp.wall_ms == 0 || head.expiry.expire_ms != 0) {
+        box_run(box, MS / 100);
+        (void)orr_lww_get(orr_node_lww(box->nodes[0].node), orr_bytes_of_string("h"), &head);
+    }
+    box_cut(box, 0, 1, true);
+    box_cut(box, 0, 2, true);
+}
+
+/* A move or a change to async would lose the hash if node 0 went on taking it for evicted. */
 static void
 test_a_full_member_fetches_a_large_hash_after_its_persist(void)
 {
-    for (int run = 0; run < 3; run++) {
-        bool keeps = run > 0;
-        OrrSettings settings = lww_settings();
-        OrrVersioned head = {0};
-        g_autofree char *value = g_strnfill(50000, 'v');
-        Box *box;
+    for (int keeps = 0; keeps < 2; keeps++) {
+        Box *box = boot_without_large_hash(keeps ? ORR_EVICTION_VOLATILE_LRU
+                                                 : ORR_EVICTION_ALLKEYS_LRU);
 
-        settings.maxmemory = 64u << 20;
-        settings.maxmemory_policy =
-            keeps ? ORR_EVICTION_VOLATILE_LRU : ORR_EVICTION_ALLKEYS_LRU;
-        box = boot(1, settings);
-        for (int i = 0; i < 50; i++) {
-            T_STR_EQ(say(box, 1, "HSET h %d %s", i, value), "1");
-        }
-        for (int i = 0; i < 10; i++) {
-            T_STR_EQ(say(box, 1, "SET filler%d %s", i, value), "OK");
-        }
-        T_STR_EQ(say(box, 1, "EXPIRE h 900"), "1");
-        box_run(box, 4 * SECOND);
-        evict(box, 0, "h");
-        box->nodes[0].node->config.settings.maxmemory =
-            orr_node_data_used(box->nodes[0].node) + 20000;
-        box_run(box, SECOND);
-        T_STR_EQ(say(box, 0, "HLEN h"), "0");
-
-        (void)box_command(box, 1, "PERSIST h");
-        while (run == 2 && (head.expiry.stamp.wall_ms == 0 || head.expiry.expire_ms != 0)) {
-            box_run(box, MS / 100);
-            (void)orr_lww_get(orr_node_lww(box->nodes[0].node), orr_bytes_of_string("h"),
-                              &head);
-        }
-        if (run == 2) { /* Node 0 restarts before it has any field. */
-            box_cut(box, 0, 1, true);
-            box_cut(box, 0, 2, true);
-            box_run(box, 2 * SECOND);
-            box->nodes[0].config.settings = box->nodes[0].node->config.settings;
-            restart(box, 0);
-            heal(box);
-        }
+        T_STR_EQ(say(box, 1, "PERSIST h"), "1");
         box_run(box, 10 * SECOND);
+
         T_STR_EQ(await(box, 0, "HLEN h", ""), keeps ? "50" : "0");
         box_free(box);
     }
+}
+
+static void
+test_a_restart_does_not_end_the_fetch_after_a_persist(void)
+{
+    Box *box = boot_without_large_hash(ORR_EVICTION_VOLATILE_LRU);
+
+    persist_and_cut(box);
+    box_run(box, 2 * SECOND);
+    restart(box, 0);
+    heal(box);
+    box_run(box, 10 * SECOND);
+
+    T_STR_EQ(await(box, 0, "HLEN h", ""), "50");
+    box_free(box);
+}
+
+/* Node 1 has the last copy, and a rebuild from node 0 would take the fields for deleted. */
+static void
+test_a_member_waits_for_the_last_copy_of_a_persisted_hash(void)
+{
+    Box *box = boot_without_large_hash(ORR_EVICTION_VOLATILE_LRU);
+
+    box_kill(box, 2);
+    persist_and_cut(box);
+    box_kill(box, 1);
+    T_STR_EQ(await(box, 0, "DEL filler0", ""), "1");
+    box_run(box, 20 * SECOND);
+    box_heal(box);
+    box_boot(box, 1);
+    box_run(box, 20 * SECOND);
+
+    T_STR_EQ(await(box, 1, "HLEN h;EXISTS filler0", ""), "50 0");
+    T_STR_EQ(await(box, 0, "HLEN h", ""), "50");
+    box_free(box);
 }
 
 /* A third member has the whole hash, so nobody waits for the silent sender. */
@@ -369,6 +414,8 @@ static const Test TESTS[] = {
     TEST(test_a_part_stays_hidden_without_an_answer),
     TEST(test_a_part_without_an_expiry_stays_hidden),
     TEST(test_a_full_member_fetches_a_large_hash_after_its_persist),
+    TEST(test_a_restart_does_not_end_the_fetch_after_a_persist),
+    TEST(test_a_member_waits_for_the_last_copy_of_a_persisted_hash),
     TEST(test_another_member_completes_a_part),
     TEST(test_a_part_can_be_deleted),
     TEST(test_a_command_fetches_no_part),
