@@ -2,6 +2,7 @@
 
 #include <glib.h>
 
+#define LAST_FRAMES_NS (20 * ORR_NS_PER_MS)
 #define LAST_REPLIES_NS (2 * ORR_NS_PER_S)
 
 /* The timer is moved only when it would come too late, as the simulator's deadline is. */
@@ -97,12 +98,17 @@ live_driver_stop(LiveDriver *self, bool owes_replies)
 
     self->is_stopping |= !owes_replies || is_late;
     live_files_flush(self->files);
-    if (self->is_stopping && live_files_idle(self->files) &&
-        (is_late || !live_clients_have_unsent(self->clients))) {
-        live_loop_stop(self->loop);
-    } else {
-        live_timer_set(self->again, now_ns + ORR_NS_PER_MS);
+    if (self->is_stopping && live_files_idle(self->files)) {
+        if (is_late || !live_clients_have_unsent(self->clients)) {
+            live_loop_stop(self->loop);
+            return;
+        }
+        /* A slow client must not delay the failover. The last frames get some time to leave. */
+        if (now_ns >= self->replies_until_ns - LAST_REPLIES_NS + LAST_FRAMES_NS) {
+            live_link_close(self->link);
+        }
     }
+    live_timer_set(self->again, now_ns + ORR_NS_PER_MS);
 }
 
 /* Events */

@@ -596,16 +596,23 @@ drop_peer(gpointer key, gpointer value, gpointer user)
 }
 
 void
+live_link_close(LiveLink *link)
+{
+    g_clear_pointer(&link->listener, live_listener_close);
+    g_clear_pointer(&link->datagram, live_datagram_close);
+    (void)g_hash_table_foreach_remove(link->peers, drop_peer, NULL);
+    while (link->strangers->len > 0) {
+        drop_pipe(g_ptr_array_index(link->strangers, 0));
+    }
+}
+
+void
 live_link_free(LiveLink *link)
 {
     if (link == NULL) {
         return;
     }
-    live_listener_close(link->listener);
-    (void)g_hash_table_foreach_remove(link->peers, drop_peer, NULL);
-    while (link->strangers->len > 0) {
-        drop_pipe(g_ptr_array_index(link->strangers, 0));
-    }
+    live_link_close(link);
     g_hash_table_unref(link->peers);
     g_ptr_array_unref(link->strangers);
     g_free(link);

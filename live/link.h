@@ -41,6 +41,9 @@ typedef struct LiveLinkHandlers {
 LiveLink *live_link_new(LiveLoop *loop, const OrrAddress *self, const OrrAddress *bind,
                         const LiveLinkHandlers *handlers, void *user, char **why);
 void live_link_free(LiveLink *link);
+/* Closes the ports and connections, so that peers take this process for dead. Nothing may be
+ * sent afterwards. */
+void live_link_close(LiveLink *link);
 /* Breaks all connections; who needs one makes it anew. */
 void live_link_drop(LiveLink *link);
 /* For tests: what it cuts is cut from now on. Lent; call again after each change of it. */

@@ -129,5 +129,6 @@ LiveDatagram *live_datagram_new(LiveLoop *loop, const OrrAddress *address, uint1
                                 const LiveDatagramHandlers *handlers, void *user, char **why);
 /* To ip and bus port of `to`. May be lost, as datagrams are. */
 void live_datagram_send(LiveDatagram *datagram, const OrrAddress *to, OrrBytes bytes);
+void live_datagram_close(LiveDatagram *datagram);
 
 #endif

@@ -144,6 +144,19 @@ live_datagram_new(LiveLoop *loop, const OrrAddress *address, uint16_t port,
     return datagram;
 }
 
+static void
+free_datagram(uv_handle_t *handle)
+{
+    g_free(handle->data);
+}
+
+void
+live_datagram_close(LiveDatagram *datagram)
+{
+    uv_close((uv_handle_t *)&datagram->uv, free_datagram);
+    (void)close(datagram->fd);
+}
+
 void
 live_datagram_send(LiveDatagram *datagram, const OrrAddress *to, OrrBytes bytes)
 {

@@ -55,14 +55,15 @@ def keeps_acknowledged_writes():
     check(losses == 0, "each start has the acknowledged writes")
 
 
+def refuses(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) != 0
+
+
 def begin_stop(node):
     """Returns when the node has closed its port for new clients."""
-    def refuses():
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", node.port)) != 0
-
     node.process.terminate()
-    assert wait_for(refuses, 60)
+    assert wait_for(lambda: refuses(node.port), 60)
 
 
 def last_answer(client, count):
@@ -82,6 +83,7 @@ def answers_a_late_reader():
     client.socket.sendall(encode("MULTI") + encode("GET", "large") * 200 + encode("INCR", "{large}:count") + encode("EXEC"))
     assert wait_for(lambda: other.ask("EXISTS", "{large}:count") == 1, 60)
     begin_stop(node)
+    check(wait_for(lambda: refuses(node.bus), 60) and node.process.poll() is None, "peers do not wait for a slow client")
     answer = last_answer(client, 203)
     check(isinstance(answer, list) and answer[-1] == 1, "a client that reads after SIGTERM gets its answers", str(answer)[:80])
     node.process.wait(60)
