@@ -3,16 +3,23 @@ project('orrery', 'c',
   license: 'MIT',
   meson_version: '>=1.0.0',
   # `lib` is where Debian's linker and pkg-config look; left alone meson takes lib64 without dpkg-dev
-  default_options: ['c_std=c11', 'warning_level=3', 'werror=true', 'buildtype=release',
-                    'b_ndebug=false', 'libdir=lib'])
+  default_options: ['warning_level=3', 'werror=true', 'buildtype=release', 'b_ndebug=false', 'libdir=lib'])
 
 cc = meson.get_compiler('c')
+if not cc.version().version_compare(cc.get_id() == 'gcc' ? '>=16' : '>=22')
+  error(('Orrery needs GCC 16 or clang 22, but the compiler is @0@ @1@. Name another one in CC, and ' +
+         'configure a new build folder (./dev clean removes the old ones).').format(cc.get_id(), cc.version()))
+endif
+# Debian's meson does not know c_std=c23.
+add_project_arguments('-std=c23', language: 'c')
 add_project_arguments(
   cc.get_supported_arguments(
     '-Wshadow', '-Wconversion', '-Wsign-conversion', '-Wstrict-prototypes',
     '-Wmissing-prototypes', '-Wswitch-enum', '-Wvla', '-Wundef', '-Wcast-qual',
     # floating point is the same on every compiler and level: no fused operations
     '-ffp-contract=off', '-fno-strict-overflow',
+    # With this option gcc, like clang, clears all members of a union in `= {0}`, not only the first.
+    '-fzero-init-padding-bits=unions',
     # a library's own functions are what it calls: they may be inlined
     '-fno-semantic-interposition', '-fno-plt',
     # gcc would clear and copy structs with `rep`, which is slow to start

@@ -68,8 +68,7 @@ take_block_plainly(OrrSha256 *self, const uint8_t *block)
     }
 }
 
-/* clang 14 cannot ask the processor for these instructions. */
-#if defined(__x86_64__) && __GNUC__ >= 11
+#if defined(__x86_64__)
 #include <immintrin.h>
 
 /* Gulley et al., "Intel SHA Extensions", 2013. */
@@ -111,7 +110,7 @@ take_block_by_extensions(OrrSha256 *self, const uint8_t *block)
 static void
 take_block(OrrSha256 *self, const uint8_t *block)
 {
-#if defined(__x86_64__) && __GNUC__ >= 11
+#if defined(__x86_64__)
     if (__builtin_cpu_supports("sha")) {
         take_block_by_extensions(self, block);
         return;

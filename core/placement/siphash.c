@@ -115,14 +115,22 @@ sip_lanes(const uint64_t *key, Lanes words[WORDS_MAX], const Lanes *counts, unsi
     *hashes = s.v0 ^ s.v1 ^ s.v2 ^ s.v3;
 }
 
-__attribute__((target("avx2"))) static void
+/* Without this attribute, gcc passes `*counts` by value between functions whose instruction sets
+ * have different calling conventions for a vector. */
+#if __has_c_attribute(gnu::noipa)
+#define CALLED_AS_DECLARED [[gnu::noipa]]
+#else
+#define CALLED_AS_DECLARED
+#endif
+
+CALLED_AS_DECLARED __attribute__((target("avx2"))) static void
 sip_lanes_avx2(const uint64_t *key, Lanes words[WORDS_MAX], const Lanes *counts, unsigned most,
                Lanes *hashes)
 {
     sip_lanes(key, words, counts, most, hashes);
 }
 
-__attribute__((target("avx512f,avx512dq,avx512vl"))) static void
+CALLED_AS_DECLARED __attribute__((target("avx512f,avx512dq,avx512vl"))) static void
 sip_lanes_avx512(const uint64_t *key, Lanes words[WORDS_MAX], const Lanes *counts,
                  unsigned most, Lanes *hashes)
 {
