@@ -56,7 +56,7 @@ make(OrrPlacementAlgorithm algorithm, unsigned count)
 {
     OrrPlacementOptions options = orr_placement_options(algorithm);
     OrrPlacementNode *nodes = calloc(count, sizeof *nodes);
-    char(*names)[24] = calloc(count, sizeof *names);
+    char (*names)[24] = calloc(count, sizeof *names);
     OrrPlacement *placement = NULL;
 
     for (unsigned i = 0; i < count; i++) {

@@ -9,11 +9,15 @@
 #include "options_key.h"
 
 #define ROW(name_, redis_, default_)                                                           \
-    {                                                                                          \
-        .name = name_, .redis = redis_, .group = "Accepted from Redis, without effect",        \
-        .live = true, .unused = default_, .form = "as in Redis; default " default_,            \
-        .doc = "Accepted without effect", .take = live_take_unused, .show = live_show_unused   \
-    }
+    {.name = name_,                                                                            \
+     .redis = redis_,                                                                          \
+     .group = "Accepted from Redis, without effect",                                           \
+     .live = true,                                                                             \
+     .unused = default_,                                                                       \
+     .form = "as in Redis; default " default_,                                                 \
+     .doc = "Accepted without effect",                                                         \
+     .take = live_take_unused,                                                                 \
+     .show = live_show_unused}
 #define PLAIN(name_, default_) ROW(name_, NULL, default_)
 
 static const LiveKey table[] = {CONFIG_REDIS_UNUSED(ROW, PLAIN)};

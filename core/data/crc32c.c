@@ -205,7 +205,7 @@ fold(__m512i sum, size_t lines, __m512i last)
 __attribute__((target("sse4.2,avx512f,vpclmulqdq"))) static uint32_t
 fold_lines(uint32_t crc, const uint8_t *at, size_t size)
 {
-    __m512i sum = _mm512_loadu_si512(at) ^ (__m512i) { (uint32_t) ~crc };
+    __m512i sum = _mm512_loadu_si512(at) ^ (__m512i) { (uint32_t)~crc };
     __m512i second = _mm512_loadu_si512(at + LINE);
     __m512i third = _mm512_loadu_si512(at + 2 * LINE);
     __m512i fourth = _mm512_loadu_si512(at + 3 * LINE);

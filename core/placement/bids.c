@@ -37,8 +37,8 @@ typedef uint64_t Lanes __attribute__((vector_size(8 * LANES)));
 #define KEEP_HIGHER(best, index, bid, of)                                                      \
     do {                                                                                       \
         Lanes higher = (Lanes)((bid) > (best));                                                \
-        (best) = ((bid)&higher) | ((best) & ~higher);                                          \
-        (index) = ((of)&higher) | ((index) & ~higher);                                         \
+        (best) = ((bid) & higher) | ((best) & ~higher);                                        \
+        (index) = ((of) & higher) | ((index) & ~higher);                                       \
     } while (0)
 
 #define LOAD(lanes, from) memcpy(&(lanes), (from), sizeof(lanes))

@@ -2,7 +2,7 @@
 
 /* x^(16 + j + 8k) mod P is what bit j of a byte adds to the checksum when k bytes follow it. A
  * row of a table is the sum of what its bits add, so the compiler makes the tables. */
-#define BIT_ADDS(i, j, value) (((i) >> (j)&1u) * (value))
+#define BIT_ADDS(i, j, value) (((i) >> (j) & 1u) * (value))
 #define ENTRY(i, a, b, c, d, e, f, g, h)                                                       \
     (uint16_t)(BIT_ADDS(i, 0, a) ^ BIT_ADDS(i, 1, b) ^ BIT_ADDS(i, 2, c) ^ BIT_ADDS(i, 3, d) ^ \
                BIT_ADDS(i, 4, e) ^ BIT_ADDS(i, 5, f) ^ BIT_ADDS(i, 6, g) ^ BIT_ADDS(i, 7, h))
@@ -16,10 +16,8 @@
     SIXTEEN(i, __VA_ARGS__), SIXTEEN(i + 16u, __VA_ARGS__), SIXTEEN(i + 32u, __VA_ARGS__),     \
         SIXTEEN(i + 48u, __VA_ARGS__)
 #define TABLE(...)                                                                             \
-    {                                                                                          \
-        SIXTY_FOUR(0u, __VA_ARGS__), SIXTY_FOUR(64u, __VA_ARGS__),                             \
-            SIXTY_FOUR(128u, __VA_ARGS__), SIXTY_FOUR(192u, __VA_ARGS__)                       \
-    }
+    {SIXTY_FOUR(0u, __VA_ARGS__), SIXTY_FOUR(64u, __VA_ARGS__), SIXTY_FOUR(128u, __VA_ARGS__), \
+     SIXTY_FOUR(192u, __VA_ARGS__)}
 
 static const uint16_t FOLLOWED_BY[8][256] = {
     TABLE(0x1021u, 0x2042u, 0x4084u, 0x8108u, 0x1231u, 0x2462u, 0x48c4u, 0x9188u),

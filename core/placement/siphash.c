@@ -115,8 +115,8 @@ sip_lanes(const uint64_t *key, Lanes words[WORDS_MAX], const Lanes *counts, unsi
     *hashes = s.v0 ^ s.v1 ^ s.v2 ^ s.v3;
 }
 
-/* Without this attribute, gcc passes `*counts` by value between functions whose instruction sets
- * have different calling conventions for a vector. */
+/* Without this attribute, gcc passes `*counts` by value between functions whose instruction
+ * sets have different calling conventions for a vector. */
 #if __has_c_attribute(gnu::noipa)
 #define CALLED_AS_DECLARED [[gnu::noipa]]
 #else

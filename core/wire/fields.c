@@ -12,9 +12,7 @@ typedef struct Field {
 } Field;
 
 #define FIELD(tag, body, member)                                                               \
-    {                                                                                          \
-        tag, body, sizeof(((OrrMessage *)0)->member), offsetof(OrrMessage, member)             \
-    }
+    {tag, body, sizeof(((OrrMessage *)0)->member), offsetof(OrrMessage, member)}
 
 /* Tags of one body must differ, also from those of ANY_BODY. */
 static const Field FIELDS[] = {

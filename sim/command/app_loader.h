@@ -13,9 +13,7 @@
 
 /* A row for the table of options of a command. */
 #define SIM_OPTION_APP                                                                         \
-    {                                                                                          \
-        "app", 0, "FILE.so", "Simulate your own program (orrery/app.h) instead of the cache"   \
-    }
+    {"app", 0, "FILE.so", "Simulate your own program (orrery/app.h) instead of the cache"}
 
 /* From now on commands run this program, which is linked into the process. */
 void sim_app_set_linked(const OrrApp *app);

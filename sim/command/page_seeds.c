@@ -69,7 +69,7 @@ add_quantiles(GString *json, const char *name, GArray *values, unsigned count)
     cli_json_array(json, name);
     for (size_t i = 0; i < count; i++) {
         cli_json_int(json, NULL,
-                     g_array_index(values, int64_t, i * (values->len - 1) / MAX(count - 1, 1)));
+                     g_array_index(values, int64_t, i *(values->len - 1) / MAX(count - 1, 1)));
     }
     cli_json_end_array(json);
 }

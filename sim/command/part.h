@@ -15,9 +15,7 @@
 #include "sweep.h"
 
 #define SIM_OPTION_PART                                                                        \
-    {                                                                                          \
-        "part", 0, "FILE", "Save the result of this --shard for `orrery merge`"                \
-    }
+    {"part", 0, "FILE", "Save the result of this --shard for `orrery merge`"}
 
 /* ---- writing */
 

@@ -220,10 +220,7 @@ const SimHuntRow sim_hunt_small_fleets[] = {
     {0},
 };
 
-#define FOLLOWS(adds, needs)                                                                   \
-    {                                                                                          \
-        100, "", needs, 0, adds, NULL                                                          \
-    }
+#define FOLLOWS(adds, needs) {100, "", needs, 0, adds, NULL}
 
 const SimHuntRow sim_hunt_consequences[] = {
     FOLLOWS(HUNT_NO_ELECTION, HUNT_LOWEST_ID),
@@ -267,10 +264,7 @@ const SimHuntRow sim_hunt_consequences[] = {
     {0},
 };
 
-#define EXPECT(text, needs, unless)                                                            \
-    {                                                                                          \
-        100, text, needs, unless, 0, NULL                                                      \
-    }
+#define EXPECT(text, needs, unless) {100, text, needs, unless, 0, NULL}
 #define MAY_DROP_WRITES                                                                        \
     (HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_FORCED | HUNT_OLD_NODES)
 #define AFTER_FAULTS "eventually: within {calm} of settle: "

@@ -339,7 +339,7 @@ sim_tally_find_losses(SimWorld *world)
     for (uint32_t i = 0; i < world->host_count; i++) {
         world->hosts[i].dirty |= sim_host_lives(&world->hosts[i]);
     }
-    finals.owner = g_new(uint32_t, (size_t)world->scenario->cluster_count * ORR_SLOT_COUNT);
+    finals.owner = g_new(uint32_t, (size_t)world->scenario->cluster_count *ORR_SLOT_COUNT);
     find_owners(&finals);
     tally->losses =
         sim_history_judge(world->history, world->now_ns, final_of, &finals, on_loss, &finals);

@@ -99,7 +99,7 @@ has_missed_data(const ModelWindow *window, unsigned delete, unsigned index)
 {
     for (unsigned i = 1; i < index && window->writes[delete]->effect.act == MODEL_DELETES;
          i++) {
-        if (i != delete &&!knew(window, delete, i) && !knew(window, i, delete) &&
+        if (i != delete && !knew(window, delete, i) && !knew(window, i, delete) &&
             has_heard_of(window, index, i) && window->writes[i]->after.type != MODEL_NONE) {
             return true;
         }

@@ -152,7 +152,7 @@ keep_for_real_servers(SimReader *self, const ConfigNode *node, const bool *membe
     };
 
     while (*end != NULL) {
-        end = (const SimRedisSetting **)(uintptr_t) & (*end)->next;
+        end = (const SimRedisSetting **)(uintptr_t)&(*end)->next;
     }
     *end = sim_arena_keep(self->arena, g_memdup2(&kept, sizeof kept));
 }

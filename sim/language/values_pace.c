@@ -27,7 +27,7 @@ static const struct {
 } LIMIT[LIMITS] = {
     [CONCURRENT] = {"concurrent", ORR_PACE_IMMEDIATE, CONFIG_COUNT, 1, ORR_PACE_SLOTS_MAX},
     [KEYS] = {"keys", ORR_PACE_GRADUAL, CONFIG_RATE, MILLION,
-              MILLION *(int64_t)ORR_PACE_RATE_MAX},
+              MILLION * (int64_t)ORR_PACE_RATE_MAX},
     [BANDWIDTH] = {"bandwidth", ORR_PACE_GRADUAL, CONFIG_BANDWIDTH, 1,
                    (int64_t)ORR_PACE_RATE_MAX},
     [P99] = {"p99", ORR_PACE_GRADUAL, CONFIG_DURATION, 0, HOUR_NS},

@@ -243,7 +243,7 @@ sim_fleet_make_keys(SimWorld *world, SimFleetState *fleet)
     fleet->first_key =
         maker == fleet ? sim_history_key_count(world->history) : maker->first_key;
     fleet->key_count = count;
-    for (KeyClass class = KEY_STRING; class < KEY_CLASSES; class ++) {
+    for (KeyClass class = KEY_STRING; class < KEY_CLASSES; class++) {
         uint32_t serial = 0;
 
         for (uint32_t i = 0; i < count && maker == fleet && (fleet->classes >> class & 1) != 0;

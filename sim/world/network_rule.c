@@ -114,7 +114,7 @@ sim_network_join_group(SimNetwork *net, uint32_t group, SimEndpoint endpoint)
 {
     g_return_if_fail(group < net->groups->len / GROUP_WORDS);
     g_return_if_fail(endpoint < net->endpoints->len);
-    g_array_index(net->groups, uint64_t, group * GROUP_WORDS + endpoint / 64) |=
+    g_array_index(net->groups, uint64_t, group *GROUP_WORDS + endpoint / 64) |=
         UINT64_C(1) << (endpoint % 64);
     net->version++;
     g_array_set_size(net->effective, 0);
@@ -128,7 +128,7 @@ selects(const SimNetwork *net, SimSelector selector, SimEndpoint endpoint)
         return true;
     case SIM_SELECT_GROUP:
         return (g_array_index(net->groups, uint64_t,
-                              selector.index * GROUP_WORDS + endpoint / 64) >>
+                              selector.index *GROUP_WORDS + endpoint / 64) >>
                     (endpoint % 64) &
                 1) != 0;
     case SIM_SELECT_ENDPOINT:

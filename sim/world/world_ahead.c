@@ -77,7 +77,7 @@ sim_world_expect_more(SimWorld *world)
         }
         if (keyspace == NULL ||
             !orr_keyspace_expect(keyspace, world->expected_slot, world->expected_stage)) {
-            world->expected_by &= (uint16_t) ~(1u << i);
+            world->expected_by &= (uint16_t)~(1u << i);
         }
     }
     world->expected_stage++;

@@ -593,7 +593,7 @@ sim_world_build(SimWorld *world)
     for (uint32_t i = 0; i < world->address_count; i++) {
         world->by_address[i] = SIM_NONE;
     }
-    world->first_owner = g_new(uint32_t, (size_t)scenario->cluster_count * ORR_SLOT_COUNT);
+    world->first_owner = g_new(uint32_t, (size_t)scenario->cluster_count *ORR_SLOT_COUNT);
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         deal_slots(world, i);
     }

@@ -88,7 +88,7 @@ ssize_t
 write(int fd, const void *data, size_t size)
 {
     ssize_t (*real)(int, const void *, size_t) =
-        (ssize_t(*)(int, const void *, size_t))original("write");
+        (ssize_t (*)(int, const void *, size_t))original("write");
 
     if (size > 100 && is_interrupted()) { /* not those that wake the loop */
         return -1;

@@ -16,10 +16,7 @@ typedef struct Test {
     void (*run)(void);
 } Test;
 
-#define TEST(function)                                                                         \
-    {                                                                                          \
-#function, function                                                                    \
-    }
+#define TEST(function) {#function, function}
 
 #define T_TRUE(condition) CU_ASSERT_TRUE(condition)
 #define T_FALSE(condition) CU_ASSERT_FALSE(condition)

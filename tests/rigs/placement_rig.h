@@ -47,7 +47,7 @@ rig_of(OrrPlacementAlgorithm algorithm, unsigned count)
 {
     OrrPlacement *placement = rig_new(algorithm);
     OrrPlacementNode *nodes = calloc(count, sizeof *nodes);
-    char(*names)[24] = calloc(count, sizeof *names);
+    char (*names)[24] = calloc(count, sizeof *names);
 
     for (unsigned i = 0; i < count; i++) {
         int size = snprintf(names[i], sizeof names[i], "node-%u", i);

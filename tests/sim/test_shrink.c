@@ -127,10 +127,10 @@ expect_without(const char *sentence, const char *node, const char *expected)
     SimPhrase *phrase = sim_phrase_of(sentence);
     char *text = NULL;
 
-    g_hash_table_add(nodes, (gpointer)(uintptr_t) "n1");
-    g_hash_table_add(nodes, (gpointer)(uintptr_t) "n2");
-    g_hash_table_add(nodes, (gpointer)(uintptr_t) "n3");
-    g_hash_table_add(nodes, (gpointer)(uintptr_t) "n4");
+    g_hash_table_add(nodes, (gpointer)(uintptr_t)"n1");
+    g_hash_table_add(nodes, (gpointer)(uintptr_t)"n2");
+    g_hash_table_add(nodes, (gpointer)(uintptr_t)"n3");
+    g_hash_table_add(nodes, (gpointer)(uintptr_t)"n4");
     g_hash_table_add(gone, (gpointer)(uintptr_t)node);
     sim_phrase_spread(phrase, nodes);
     if (sim_phrase_drop(phrase, nodes, gone)) {

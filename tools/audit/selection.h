@@ -13,9 +13,7 @@
         {"namespace", 0, "NAME", "Only the hash NAME, and keys that begin with NAME:"},        \
         {"db", 0, "N", "Only keys in this database; by default all databases"},                \
         {"tag", 0, "TAG", "Only keys with the hash tag {TAG}"},                                \
-    {                                                                                          \
-        "slots", 0, "RANGES", "Only keys in these slots, such as 0-99,500"                     \
-    }
+        {"slots", 0, "RANGES", "Only keys in these slots, such as 0-99,500"}
 
 typedef struct SimSelection {
     GPtrArray *patterns; /* texts for MATCH; no key matches two of them */

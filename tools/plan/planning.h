@@ -18,9 +18,8 @@
         {"evict", 0, NULL, "Let nodes with an eviction policy delete keys to make room"},      \
         {"by", 0, "slots|keys|bytes|load", "What to balance; by default slots"},               \
         {"measure", 0, "TIME", "--by load: count the next TIME only, not all the past"},       \
-    {                                                                                          \
-        "threshold", 0, "PERCENT", "Move nothing if all nodes are this near to their share: 5" \
-    }
+        {"threshold", 0, "PERCENT",                                                            \
+         "Move nothing if all nodes are this near to their share: 5"}
 
 /* Changes `nodes` as the options say, and plans. `missing` is what --by needs if a figure is
  * not known, such as "--loads FILE with". NULL: *error says what a person has to repair. */

@@ -16,9 +16,7 @@
         {"p99", 0, "TIME", "Slow down if clients wait longer; 0: never"},                      \
         {"window", 0, "[DAYS] HH:MM-HH:MM", "When off-peak moves slots; may be repeated"},     \
         {"quiet-hours", 0, "N", "off-peak: the N hours of each day with the least load"},      \
-    {                                                                                          \
-        "time-zone", 0, "NAME", "Time zone of windows; by default that of this machine"        \
-    }
+        {"time-zone", 0, "NAME", "Time zone of windows; by default that of this machine"}
 
 /* Reads the settings for a strategy. `windows` is set to false if off-peak has neither windows
  * nor quiet hours; then they are incomplete. False: *error says what a person has to repair. */

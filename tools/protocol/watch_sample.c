@@ -20,9 +20,7 @@ typedef struct Field {
 } Field;
 
 #define FIELD(name, member, form, word)                                                        \
-    {                                                                                          \
-        name, sizeof(name) - 1, offsetof(OrrHealthSample, member), form, word                  \
-    }
+    {name, sizeof(name) - 1, offsetof(OrrHealthSample, member), form, word}
 
 static const Field FIELDS[] = {
     FIELD("total_commands_processed", commands, NUMBER, NULL),

@@ -24,9 +24,7 @@
         {"key", 0, "FILE", "TLS: private key of --cert"},                                      \
         {"sni", 0, "NAME", "TLS: host name to ask for; certificates must have it"},            \
         {"insecure", 0, NULL, "TLS: accept any certificate"},                                  \
-    {                                                                                          \
-        "timeout", 0, "TIME", "Longest wait for an answer; by default 5s"                      \
-    }
+        {"timeout", 0, "TIME", "Longest wait for an answer; by default 5s"}
 
 typedef struct SimAccess {
     char *user;     /* or NULL */

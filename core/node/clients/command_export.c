@@ -204,7 +204,7 @@ add_key(const OrrNode *node, OrrExport *export)
             export->slot = ENDED;
             return false;
         }
-        (void)orr_keyspace_scan_slot(node->keyspace, (uint16_t) export->slot++, 0, SIZE_MAX,
+        (void)orr_keyspace_scan_slot(node->keyspace, (uint16_t)export->slot++, 0, SIZE_MAX,
                                      node->context.cluster_ms, note_name, export);
     }
     (void)put_once(node, export, (uint16_t)(export->slot - 1),
@@ -440,11 +440,13 @@ run_replconf(OrrCommandContext *context)
 }
 
 #define ROW(name_, arity_, flags_, since_, run_, summary_)                                     \
-    {                                                                                          \
-        .name = name_, .arity = arity_,                                                        \
-        .flags = ORR_COMMAND_ADMIN | ORR_COMMAND_NOSCRIPT | (flags_),                          \
-        .group = ORR_GROUP_SERVER, .summary = summary_, .since = since_, .run = run_           \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = ORR_COMMAND_ADMIN | ORR_COMMAND_NOSCRIPT | (flags_),                             \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_export[] = {
     ROW("replconf", -1, ORR_COMMAND_LOADING | ORR_COMMAND_STALE | ORR_COMMAND_ALLOW_BUSY,

@@ -17,10 +17,7 @@
 #define ORR_ERROR_SPREAD                                                                       \
     "ERR the fields of this hash are spread over the cluster (hash-slot-by: field); "
 
-#define ORR_COMMANDS_END                                                                       \
-    {                                                                                          \
-        .name = NULL                                                                           \
-    }
+#define ORR_COMMANDS_END {.name = NULL}
 
 /* True if the word is `text` (lower case), in any case. */
 bool orr_arg_is(OrrBytes word, const char *text);

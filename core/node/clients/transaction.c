@@ -579,10 +579,13 @@ run_exec(OrrCommandContext *context)
     (ORR_COMMAND_NOSCRIPT | ORR_COMMAND_LOADING | ORR_COMMAND_STALE | ORR_COMMAND_AT_ONCE)
 #define QUICK (AT_ONCE | ORR_COMMAND_FAST | ORR_COMMAND_ALLOW_BUSY)
 #define ROW(name_, arity_, flags_, since_, run_, summary_)                                     \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .group = ORR_GROUP_TRANSACTIONS,      \
-        .summary = summary_, .since = since_, .run = run_                                      \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .group = ORR_GROUP_TRANSACTIONS,                                                          \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_transaction[] = {
     ROW("discard", 1, QUICK, "2.0.0", run_discard, "Forgets what was queued."),

@@ -60,10 +60,13 @@ bool orr_command_reply_category(OrrReply *reply, OrrBytes category);
 /* HELP, of any row with subcommands. */
 void orr_command_run_help(OrrCommandContext *context);
 #define ORR_COMMAND_HELP_ROW(parent_, flags_)                                                  \
-    {                                                                                          \
-        .name = parent_ "|help", .arity = 2, .flags = (flags_), .group = ORR_GROUP_CONNECTION, \
-        .summary = "Prints this help.", .since = "5.0.0", .run = orr_command_run_help          \
-    }
+    {.name = parent_ "|help",                                                                  \
+     .arity = 2,                                                                               \
+     .flags = (flags_),                                                                        \
+     .group = ORR_GROUP_CONNECTION,                                                            \
+     .summary = "Prints this help.",                                                           \
+     .since = "5.0.0",                                                                         \
+     .run = orr_command_run_help}
 
 /* The hash in this slot, which is that of a field. ORR_NOT_FOUND: hash->expire_ms is when one
  * that begins here is to expire. ORR_REFUSED: it holds a string, and the client is told. */

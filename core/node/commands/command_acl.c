@@ -183,10 +183,14 @@ refuse(OrrCommandContext *context)
 
 #define FLAGS (ORR_COMMAND_NOSCRIPT | ORR_COMMAND_LOADING | ORR_COMMAND_STALE)
 #define ROW(name_, arity_, flags_, syntax_, run_, summary_)                                    \
-    {                                                                                          \
-        .name = "acl|" name_, .arity = arity_, .flags = FLAGS | (flags_), .syntax = syntax_,   \
-        .group = ORR_GROUP_SERVER, .summary = summary_, .since = "6.0.0", .run = run_          \
-    }
+    {.name = "acl|" name_,                                                                     \
+     .arity = arity_,                                                                          \
+     .flags = FLAGS | (flags_),                                                                \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = "6.0.0",                                                                         \
+     .run = run_}
 
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("cat", -2, 0, "[<category>]", run_cat, "Categories of commands, or those of one."),

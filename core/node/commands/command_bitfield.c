@@ -313,11 +313,16 @@ run_bitfield_ro(OrrCommandContext *context)
 }
 
 #define ROW(name_, flags_, since_, run_, summary_)                                             \
-    {                                                                                          \
-        .name = name_, .arity = -2, .flags = flags_, .first_key = 1, .last_key = 1,            \
-        .key_step = 1, .group = ORR_GROUP_BITMAP, .summary = summary_, .since = since_,        \
-        .run = run_                                                                            \
-    }
+    {.name = name_,                                                                            \
+     .arity = -2,                                                                              \
+     .flags = flags_,                                                                          \
+     .first_key = 1,                                                                           \
+     .last_key = 1,                                                                            \
+     .key_step = 1,                                                                            \
+     .group = ORR_GROUP_BITMAP,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_bitfield[] = {
     ROW("bitfield", ORR_COMMAND_WRITE | ORR_COMMAND_DENYOOM, "3.2.0", run_bitfield,

@@ -415,11 +415,16 @@ run_bitop(OrrCommandContext *context)
 }
 
 #define ROW(name_, arity_, flags_, since_, run_, summary_)                                     \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .first_key = 1, .last_key = 1,        \
-        .key_step = 1, .group = ORR_GROUP_BITMAP, .summary = summary_, .since = since_,        \
-        .run = run_                                                                            \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .first_key = 1,                                                                           \
+     .last_key = 1,                                                                            \
+     .key_step = 1,                                                                            \
+     .group = ORR_GROUP_BITMAP,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_bits[] = {
     ROW("bitcount", -2, ORR_COMMAND_READONLY, "2.6.0", run_bitcount, "Counts bits that are 1."),

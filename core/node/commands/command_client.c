@@ -285,10 +285,14 @@ run_capa(OrrCommandContext *context)
     (ORR_COMMAND_NOSCRIPT | ORR_COMMAND_LOADING | ORR_COMMAND_STALE | ORR_COMMAND_ON_CONNECTION)
 #define ADMIN (OWN | ORR_COMMAND_ADMIN)
 #define ROW(name_, arity_, flags_, syntax_, since_, run_, summary_)                            \
-    {                                                                                          \
-        .name = "client|" name_, .arity = arity_, .flags = flags_, .syntax = syntax_,          \
-        .group = ORR_GROUP_CONNECTION, .summary = summary_, .since = since_, .run = run_       \
-    }
+    {.name = "client|" name_,                                                                  \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_CONNECTION,                                                            \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 #define FILTERS                                                                                \
     "[TYPE <type>] [ID <id> ...] [USER <user>] [ADDR <ip:port>] [LADDR <ip:port>] [IP <ip>] "  \

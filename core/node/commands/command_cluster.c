@@ -244,10 +244,14 @@ run_ledger(OrrCommandContext *context)
 #define WATCH (ORR_COMMAND_ADMIN | ORR_COMMAND_STALE)
 #define LOOK ORR_COMMAND_STALE
 #define ROW(name_, arity_, flags_, syntax_, since_, run_, summary_)                            \
-    {                                                                                          \
-        .name = "cluster|" name_, .arity = arity_, .flags = flags_, .syntax = syntax_,         \
-        .group = ORR_GROUP_CLUSTER, .summary = summary_, .since = since_, .run = run_          \
-    }
+    {.name = "cluster|" name_,                                                                 \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_CLUSTER,                                                               \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("addslots", -3, CHANGE, "<slot> [<slot> ...]", "3.0.0", orr_cluster_addslots,

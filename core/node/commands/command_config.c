@@ -67,10 +67,14 @@ run_resetstat(OrrCommandContext *context)
 #define ADMIN                                                                                  \
     (ORR_COMMAND_ADMIN | ORR_COMMAND_NOSCRIPT | ORR_COMMAND_LOADING | ORR_COMMAND_STALE)
 #define ROW(name_, arity_, syntax_, run_, summary_)                                            \
-    {                                                                                          \
-        .name = "config|" name_, .arity = arity_, .flags = ADMIN, .syntax = syntax_,           \
-        .group = ORR_GROUP_SERVER, .summary = summary_, .since = "2.0.0", .run = run_          \
-    }
+    {.name = "config|" name_,                                                                  \
+     .arity = arity_,                                                                          \
+     .flags = ADMIN,                                                                           \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = "2.0.0",                                                                         \
+     .run = run_}
 
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("get", -3, "<pattern>", ask_host, "What this node is set to."),

@@ -197,10 +197,13 @@ run_hello(OrrCommandContext *context)
 #define ALWAYS (ANY_TIME | ORR_COMMAND_NOSCRIPT | ORR_COMMAND_NO_AUTH | ORR_COMMAND_ALLOW_BUSY)
 #define LEAVING (ALWAYS | ORR_COMMAND_AT_ONCE | ORR_COMMAND_WHILE_SUBSCRIBED)
 #define ROW(name_, arity_, flags_, group_, since_, run_, summary_)                             \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = (flags_) | ORR_COMMAND_ON_CONNECTION,         \
-        .group = group_, .summary = summary_, .since = since_, .run = run_                     \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = (flags_) | ORR_COMMAND_ON_CONNECTION,                                            \
+     .group = group_,                                                                          \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_connection[] = {
     ROW("asking", 1, ORR_COMMAND_FAST, ORR_GROUP_CLUSTER, "3.0.0", run_asking,

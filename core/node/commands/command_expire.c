@@ -163,11 +163,16 @@ run_persist(OrrCommandContext *context)
 }
 
 #define ROW(name_, arity_, flags_, since_, run_, summary_)                                     \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = ORR_COMMAND_FAST | (flags_), .first_key = 1,  \
-        .last_key = 1, .key_step = 1, .group = ORR_GROUP_GENERIC, .summary = summary_,         \
-        .since = since_, .run = run_                                                           \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = ORR_COMMAND_FAST | (flags_),                                                     \
+     .first_key = 1,                                                                           \
+     .last_key = 1,                                                                            \
+     .key_step = 1,                                                                            \
+     .group = ORR_GROUP_GENERIC,                                                               \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_expire[] = {
     ROW("expire", -3, ORR_COMMAND_WRITE, "1.0.0", run_expire,

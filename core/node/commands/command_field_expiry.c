@@ -467,11 +467,18 @@ run_hsetex(OrrCommandContext *context)
 #define READ (ORR_COMMAND_READONLY | ORR_COMMAND_FAST)
 #define WRITE (ORR_COMMAND_WRITE | ORR_COMMAND_FAST)
 #define ROW(name_, arity_, flags_, step_, run_, summary_)                                      \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .first_key = 1, .last_key = 1,        \
-        .key_step = 1, .field = ORR_FIELDS_NAMED, .field_step = step_,                         \
-        .group = ORR_GROUP_HASH, .summary = summary_, .since = "9.0.0", .run = run_            \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .first_key = 1,                                                                           \
+     .last_key = 1,                                                                            \
+     .key_step = 1,                                                                            \
+     .field = ORR_FIELDS_NAMED,                                                                \
+     .field_step = step_,                                                                      \
+     .group = ORR_GROUP_HASH,                                                                  \
+     .summary = summary_,                                                                      \
+     .since = "9.0.0",                                                                         \
+     .run = run_}
 
 const OrrCommand orr_commands_field_expiry[] = {
     ROW("hexpire", -6, WRITE, 1, run_hexpire, "Lets fields expire in so many seconds."),

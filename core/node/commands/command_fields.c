@@ -327,11 +327,16 @@ run_hrandfield(OrrCommandContext *context)
 }
 
 #define ROW(name_, arity_, flags_, since_, run_, summary_)                                     \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = ORR_COMMAND_READONLY | (flags_),              \
-        .first_key = 1, .last_key = 1, .key_step = 1, .group = ORR_GROUP_HASH,                 \
-        .summary = summary_, .since = since_, .run = run_                                      \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = ORR_COMMAND_READONLY | (flags_),                                                 \
+     .first_key = 1,                                                                           \
+     .last_key = 1,                                                                            \
+     .key_step = 1,                                                                            \
+     .group = ORR_GROUP_HASH,                                                                  \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_fields[] = {
     ROW("hgetall", 2, 0, "2.0.0", run_hgetall, "All fields and values."),

@@ -142,11 +142,14 @@ refuse_module(OrrCommandContext *context)
 }
 
 #define ROW_OF(name_, since_, arity_, flags_, syntax_, run_, summary_)                         \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = ORR_COMMAND_NOSCRIPT | (flags_),              \
-        .syntax = syntax_, .group = ORR_GROUP_SERVER, .summary = summary_, .since = since_,    \
-        .run = run_                                                                            \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = ORR_COMMAND_NOSCRIPT | (flags_),                                                 \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 #define ROW(name_, arity_, flags_, syntax_, run_, summary_)                                    \
     ROW_OF("function|" name_, "7.0.0", arity_, flags_, syntax_, run_, summary_)
 

@@ -357,11 +357,18 @@ run_hincrbyfloat(OrrCommandContext *context)
 #define READ (ORR_COMMAND_READONLY | ORR_COMMAND_FAST)
 #define WRITE (ORR_COMMAND_WRITE | ORR_COMMAND_DENYOOM | ORR_COMMAND_FAST)
 #define ROW(name_, arity_, flags_, step_, since_, run_, summary_)                              \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .first_key = 1, .last_key = 1,        \
-        .key_step = 1, .field = 2, .field_step = step_, .group = ORR_GROUP_HASH,               \
-        .summary = summary_, .since = since_, .run = run_                                      \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .first_key = 1,                                                                           \
+     .last_key = 1,                                                                            \
+     .key_step = 1,                                                                            \
+     .field = 2,                                                                               \
+     .field_step = step_,                                                                      \
+     .group = ORR_GROUP_HASH,                                                                  \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_hash[] = {
     ROW("hdel", -3, ORR_COMMAND_WRITE | ORR_COMMAND_FAST, 1, "2.0.0", run_hdel,

@@ -338,11 +338,16 @@ run_flush(OrrCommandContext *context)
 #define WRITE ORR_COMMAND_WRITE
 #define FAST ORR_COMMAND_FAST
 #define ROW(name_, arity_, flags_, first_, last_, since_, run_, summary_)                      \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .first_key = first_,                  \
-        .last_key = last_, .key_step = (first_) > 0 ? 1 : 0, .group = ORR_GROUP_GENERIC,       \
-        .summary = summary_, .since = since_, .run = run_                                      \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .first_key = first_,                                                                      \
+     .last_key = last_,                                                                        \
+     .key_step = (first_) > 0 ? 1 : 0,                                                         \
+     .group = ORR_GROUP_GENERIC,                                                               \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_key[] = {
     ROW("copy", -3, WRITE | ORR_COMMAND_DENYOOM, 1, 2, "6.2.0", run_copy, "Copies a key."),

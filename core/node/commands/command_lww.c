@@ -439,10 +439,14 @@ orr_info_lww(OrrInfo *info)
 #define SESSION (ORR_COMMAND_FAST | ORR_COMMAND_STALE | ORR_COMMAND_ON_CONNECTION)
 #define WATCH (ORR_COMMAND_ADMIN | ORR_COMMAND_STALE)
 #define ROW(name_, arity_, flags_, syntax_, run_, summary_)                                    \
-    {                                                                                          \
-        .name = "lww|" name_, .arity = (arity_), .flags = (flags_), .syntax = (syntax_),       \
-        .group = ORR_GROUP_SERVER, .summary = (summary_), .since = "7.0.0", .run = (run_)      \
-    }
+    {.name = "lww|" name_,                                                                     \
+     .arity = (arity_),                                                                        \
+     .flags = (flags_),                                                                        \
+     .syntax = (syntax_),                                                                      \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = (summary_),                                                                    \
+     .since = "7.0.0",                                                                         \
+     .run = (run_)}
 
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("after", 3, SESSION | ORR_COMMAND_NO_MULTI, "<token>", run_after,

@@ -134,10 +134,14 @@ run_purge(OrrCommandContext *context)
 }
 
 #define ROW(name_, arity_, flags_, syntax_, run_, summary_)                                    \
-    {                                                                                          \
-        .name = "memory|" name_, .arity = arity_, .flags = flags_, .syntax = syntax_,          \
-        .group = ORR_GROUP_SERVER, .summary = summary_, .since = "4.0.0", .run = run_          \
-    }
+    {.name = "memory|" name_,                                                                  \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = "4.0.0",                                                                         \
+     .run = run_}
 
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("doctor", 2, 0, NULL, run_doctor, "What is wrong with memory."),

@@ -100,12 +100,16 @@ run_incrbyfloat(OrrCommandContext *context)
 }
 
 #define ROW(name_, arity_, since_, run_, summary_)                                             \
-    {                                                                                          \
-        .name = name_, .arity = arity_,                                                        \
-        .flags = ORR_COMMAND_WRITE | ORR_COMMAND_DENYOOM | ORR_COMMAND_FAST, .first_key = 1,   \
-        .last_key = 1, .key_step = 1, .group = ORR_GROUP_STRING, .summary = summary_,          \
-        .since = since_, .run = run_                                                           \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = ORR_COMMAND_WRITE | ORR_COMMAND_DENYOOM | ORR_COMMAND_FAST,                      \
+     .first_key = 1,                                                                           \
+     .last_key = 1,                                                                            \
+     .key_step = 1,                                                                            \
+     .group = ORR_GROUP_STRING,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_number[] = {
     ROW("decr", 2, "1.0.0", run_decr, "Takes one from a number."),

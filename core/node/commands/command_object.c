@@ -109,12 +109,17 @@ run_freq(OrrCommandContext *context)
 }
 
 #define ROW(name_, run_, summary_)                                                             \
-    {                                                                                          \
-        .name = "object|" name_, .arity = 3,                                                   \
-        .flags = ORR_COMMAND_READONLY | ORR_COMMAND_ON_KEYSPACE, .first_key = 2,               \
-        .last_key = 2, .key_step = 1, .syntax = "<key>", .group = ORR_GROUP_GENERIC,           \
-        .summary = summary_, .since = "2.2.3", .run = run_                                     \
-    }
+    {.name = "object|" name_,                                                                  \
+     .arity = 3,                                                                               \
+     .flags = ORR_COMMAND_READONLY | ORR_COMMAND_ON_KEYSPACE,                                  \
+     .first_key = 2,                                                                           \
+     .last_key = 2,                                                                            \
+     .key_step = 1,                                                                            \
+     .syntax = "<key>",                                                                        \
+     .group = ORR_GROUP_GENERIC,                                                               \
+     .summary = summary_,                                                                      \
+     .since = "2.2.3",                                                                         \
+     .run = run_}
 
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("encoding", run_encoding,

@@ -356,10 +356,14 @@ run_monitor(OrrCommandContext *context)
 
 #define LOOK (ORR_COMMAND_ADMIN | ORR_COMMAND_LOADING | ORR_COMMAND_STALE)
 #define ROW(name_, arity_, flags_, syntax_, since_, run_, summary_)                            \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .syntax = syntax_,                    \
-        .group = ORR_GROUP_SERVER, .summary = summary_, .since = since_, .run = run_           \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 static const OrrCommand SLOWLOG_ROWS[] = {
     ROW("slowlog|get", -2, LOOK, "[<count>]", "2.2.12", run_slowlog_get,

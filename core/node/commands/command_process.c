@@ -158,10 +158,13 @@ run_lolwut(OrrCommandContext *context)
 
 #define ADMIN (ORR_COMMAND_ADMIN | ORR_COMMAND_NOSCRIPT)
 #define ROW(name_, arity_, flags_, since_, run_, summary_)                                     \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .group = ORR_GROUP_SERVER,            \
-        .summary = summary_, .since = since_, .run = run_                                      \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_process[] = {
     ROW("bgrewriteaof", 1, ADMIN | ORR_COMMAND_NO_ASYNC_LOADING, "1.0.0", run_bgrewriteaof,

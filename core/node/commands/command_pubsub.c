@@ -243,10 +243,14 @@ run_numpat(OrrCommandContext *context)
 
 #define LOOK (ORR_COMMAND_PUBSUB | ORR_COMMAND_LOADING | ORR_COMMAND_STALE)
 #define SUB(name_, arity_, syntax_, since_, run_, summary_)                                    \
-    {                                                                                          \
-        .name = "pubsub|" name_, .arity = arity_, .flags = LOOK, .syntax = syntax_,            \
-        .group = ORR_GROUP_PUBSUB, .summary = summary_, .since = since_, .run = run_           \
-    }
+    {.name = "pubsub|" name_,                                                                  \
+     .arity = arity_,                                                                          \
+     .flags = LOOK,                                                                            \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_PUBSUB,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 static const OrrCommand SUBCOMMANDS[] = {
     SUB("channels", -2, "[<pattern>]", "2.8.0", run_channels, "Channels with subscribers."),
@@ -262,11 +266,16 @@ static const OrrCommand SUBCOMMANDS[] = {
 
 #define LISTEN (LOOK | ORR_COMMAND_NOSCRIPT | ORR_COMMAND_WHILE_SUBSCRIBED)
 #define ROW(name_, arity_, flags_, first_, last_, since_, run_, summary_)                      \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .first_key = first_,                  \
-        .last_key = last_, .key_step = (first_) > 0 ? 1 : 0, .group = ORR_GROUP_PUBSUB,        \
-        .summary = summary_, .since = since_, .run = run_                                      \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .first_key = first_,                                                                      \
+     .last_key = last_,                                                                        \
+     .key_step = (first_) > 0 ? 1 : 0,                                                         \
+     .group = ORR_GROUP_PUBSUB,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_pubsub[] = {
     ROW("psubscribe", -2, LISTEN, 0, 0, "2.0.0", run_psubscribe,

@@ -251,11 +251,13 @@ run_dbsize(OrrCommandContext *context)
 }
 
 #define ROW(name_, arity_, flags_, since_, run_, summary_)                                     \
-    {                                                                                          \
-        .name = name_, .arity = arity_,                                                        \
-        .flags = ORR_COMMAND_READONLY | ORR_COMMAND_ALL_NODES | (flags_),                      \
-        .group = ORR_GROUP_GENERIC, .summary = summary_, .since = since_, .run = run_          \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = ORR_COMMAND_READONLY | ORR_COMMAND_ALL_NODES | (flags_),                         \
+     .group = ORR_GROUP_GENERIC,                                                               \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_scan[] = {
     {.name = "clusterscan",

@@ -545,11 +545,16 @@ run_msetex(OrrCommandContext *context)
 #define WRITE (ORR_COMMAND_WRITE | ORR_COMMAND_DENYOOM)
 #define FAST ORR_COMMAND_FAST
 #define ROW(name_, arity_, flags_, last_, step_, since_, run_, summary_)                       \
-    {                                                                                          \
-        .name = name_, .arity = arity_, .flags = flags_, .first_key = 1, .last_key = last_,    \
-        .key_step = step_, .group = ORR_GROUP_STRING, .summary = summary_, .since = since_,    \
-        .run = run_                                                                            \
-    }
+    {.name = name_,                                                                            \
+     .arity = arity_,                                                                          \
+     .flags = flags_,                                                                          \
+     .first_key = 1,                                                                           \
+     .last_key = last_,                                                                        \
+     .key_step = step_,                                                                        \
+     .group = ORR_GROUP_STRING,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 const OrrCommand orr_commands_string[] = {
     ROW("append", 3, WRITE | FAST, 1, 1, "2.0.0", run_append, "Adds to the end of a string."),

@@ -603,10 +603,14 @@ run_getkeysandflags(OrrCommandContext *context)
 
 #define ANY_TIME (ORR_COMMAND_LOADING | ORR_COMMAND_STALE | ORR_COMMAND_ON_CONNECTION)
 #define ROW(name_, arity_, syntax_, since_, run_, summary_)                                    \
-    {                                                                                          \
-        .name = "command|" name_, .arity = arity_, .flags = ANY_TIME, .syntax = syntax_,       \
-        .group = ORR_GROUP_SERVER, .summary = summary_, .since = since_, .run = run_           \
-    }
+    {.name = "command|" name_,                                                                 \
+     .arity = arity_,                                                                          \
+     .flags = ANY_TIME,                                                                        \
+     .syntax = syntax_,                                                                        \
+     .group = ORR_GROUP_SERVER,                                                                \
+     .summary = summary_,                                                                      \
+     .since = since_,                                                                          \
+     .run = run_}
 
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("count", 2, NULL, "2.8.13", run_count, "How many commands there are."),
