@@ -15,7 +15,7 @@ add_project_arguments('-std=c23', language: 'c')
 add_project_arguments(
   cc.get_supported_arguments(
     '-Wshadow', '-Wconversion', '-Wsign-conversion', '-Wstrict-prototypes',
-    '-Wmissing-prototypes', '-Wswitch-enum', '-Wvla', '-Wundef', '-Wcast-qual',
+    '-Wmissing-prototypes', '-Wswitch-enum', '-Wvla', '-Wundef', '-Wcast-qual', '-Wimplicit-fallthrough',
     # floating point is the same on every compiler and level: no fused operations
     '-ffp-contract=off', '-fno-strict-overflow',
     # With this option gcc, like clang, clears all members of a union in `= {0}`, not only the first.

@@ -5,7 +5,6 @@
 
 #if HAVE_LIBRAFT
 #include <raft.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -39,7 +39,7 @@ typedef struct Message {
     uint64_t padding[5];
 } Message;
 
-_Static_assert(sizeof(Message) == 64, "the workload's message");
+static_assert(sizeof(Message) == 64, "the workload's message");
 
 typedef struct Node {
     uint64_t received;

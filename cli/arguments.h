@@ -4,7 +4,6 @@
 #define SIM_BALANCE_ARGUMENTS_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

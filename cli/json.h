@@ -18,7 +18,6 @@
 #define CLI_JSON_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

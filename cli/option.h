@@ -9,7 +9,6 @@
 #define SIM_OPTION_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -13,7 +13,6 @@
 #define SIM_OUTPUT_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 typedef struct SimFile SimFile;

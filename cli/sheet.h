@@ -12,7 +12,6 @@
 #define SIM_BALANCE_SHEET_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <tree.h>
 

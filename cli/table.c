@@ -1,6 +1,5 @@
 #include "table.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define NO_COLUMN SIZE_MAX

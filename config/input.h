@@ -4,7 +4,6 @@
 #define CONFIG_INPUT_H
 
 #include <glib.h>
-#include <stdbool.h>
 
 #define CONFIG_INPUT_MAX ((size_t)64 << 20) /* bytes of a scenario, a list or a table */
 

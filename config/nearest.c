@@ -1,7 +1,6 @@
 #include "nearest.h"
 
 #include <glib.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define WORD_MAX 64u

@@ -12,7 +12,6 @@
 #define CONFIG_PROBLEMS_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

@@ -17,7 +17,6 @@
 #ifndef CONFIG_QUANTITY_H
 #define CONFIG_QUANTITY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef enum ConfigQuantity {

@@ -2,8 +2,6 @@
 #ifndef CONFIG_REDIS_CONF_H
 #define CONFIG_REDIS_CONF_H
 
-#include <stdbool.h>
-
 /* Of cluster-replica-validity-factor: times the longest node timeout it still fits 64 bits. */
 #define CONFIG_VALIDITY_FACTOR_MAX 100000u
 

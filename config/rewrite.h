@@ -11,7 +11,6 @@
 #ifndef CONFIG_REWRITE_H
 #define CONFIG_REWRITE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 typedef struct ConfigEdit {

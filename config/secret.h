@@ -2,8 +2,6 @@
 #ifndef CONFIG_SECRET_H
 #define CONFIG_SECRET_H
 
-#include <stdbool.h>
-
 /* True if `text` begins with a key whose value is secret, here or in Redis. A misspelt key
  * counts, too, because its line is the one that an error shows. */
 bool config_names_secret(const char *text);

@@ -1,6 +1,7 @@
 #include "setting.h"
 
 #include <glib.h>
+#include <stdckdint.h>
 #include <string.h>
 
 #include "boolean.h"
@@ -177,7 +178,7 @@ read_plain(const ConfigSetting *setting, const char *text, int64_t *value)
             factor = sizes[i].factor;
         }
     }
-    return factor != 0 && !__builtin_mul_overflow(number, factor, value);
+    return factor != 0 && !ckd_mul(value, number, factor);
 }
 
 bool

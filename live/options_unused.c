@@ -4,7 +4,6 @@
 #include <boolean.h>
 #include <redis_unused.h>
 
-#include <assert.h>
 
 #include "options_key.h"
 

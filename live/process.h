@@ -4,7 +4,6 @@
 #ifndef LIVE_PROCESS_H
 #define LIVE_PROCESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Descriptors that are not clients: files, peers, ... */

@@ -2,6 +2,7 @@
 #ifndef ORR_BASE_MOMENT_H
 #define ORR_BASE_MOMENT_H
 
+#include <stdckdint.h>
 #include <stdint.h>
 
 /* Moves a time of expiry. A client may name any time, so the result is kept within 1 and
@@ -14,7 +15,7 @@ orr_expiry_shift(int64_t expire_ms, int64_t by_ms)
     if (expire_ms == 0) {
         return 0;
     }
-    if (__builtin_add_overflow(expire_ms, by_ms, &shifted_ms)) {
+    if (ckd_add(&shifted_ms, expire_ms, by_ms)) {
         return by_ms > 0 ? INT64_MAX : 1;
     }
     return shifted_ms > 0 ? shifted_ms : 1;

@@ -39,6 +39,9 @@ finished_size(OrrBytes records, bool is_open)
 static void
 hold(OrrGroupParts *parts, OrrBytes records)
 {
+    if (records.size == 0) {
+        return;
+    }
     if (parts->room - parts->size < records.size) {
         parts->room = MAX(parts->room + parts->room / 2, parts->size + records.size);
         parts->data = g_realloc(parts->data, parts->room);

@@ -163,7 +163,7 @@ count_slot(OrrKeyspace *keyspace, uint16_t slot, int64_t sign)
 void
 orr_keyspace_hide_slot(OrrKeyspace *keyspace, uint16_t slot, bool hidden)
 {
-    G_STATIC_ASSERT(ORR_PAGE_SLOTS == 64);
+    static_assert(ORR_PAGE_SLOTS == 64);
 
     if (orr_slot_is_hidden(keyspace, slot) == hidden) {
         return;

@@ -35,7 +35,7 @@ typedef enum ExtraTag {
 
 /* In version numbers of stamps: 44 bits of milliseconds, and the logical part. */
 #define LOGICAL_BITS 20u
-G_STATIC_ASSERT(ORR_HLC_LOGICAL_MAX == (1u << LOGICAL_BITS) - 1);
+static_assert(ORR_HLC_LOGICAL_MAX == (1u << LOGICAL_BITS) - 1);
 
 OrrVersion
 orr_version_of_stamp(const OrrStamp *stamp)

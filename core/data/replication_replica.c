@@ -621,7 +621,7 @@ orr_replica_step(OrrReplication *self, OrrNow now, OrrEffects *out)
             orr_replica_lost(self, now); /* the primary believes that it is done */
             break;
         }
-        /* fall through */
+        [[fallthrough]];
     case ASKING_FOLLOWS:
         if (now.mono_ns >= silent_at(self)) {
             self->silences++;

@@ -4,7 +4,7 @@
 #define LOOPBACK_MAX (4u << 20) /* bytes */
 #define RECIPIENT_SIZE 8u
 
-G_STATIC_ASSERT(RECIPIENT_SIZE + GROUP_NAME_SIZE + ORR_GROUP_DATAGRAM_MAX <= GROUP_CONTENT_MAX);
+static_assert(RECIPIENT_SIZE + GROUP_NAME_SIZE + ORR_GROUP_DATAGRAM_MAX <= GROUP_CONTENT_MAX);
 
 void
 orr_group_put_name(OrrWriter *writer, const char *name)

@@ -156,7 +156,7 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
 
 /* The vectors */
 
-G_STATIC_ASSERT(4 * ORR_LWW_WRITERS_MAX <= MARKS_MAX);
+static_assert(4 * ORR_LWW_WRITERS_MAX <= MARKS_MAX);
 
 size_t
 orr_lww_writer_count(const OrrLww *lww)

@@ -120,7 +120,7 @@ orr_reconcile_item(OrrReconcile *reconcile, uint64_t hash, uint64_t version)
         break;
     case TASK_SUBTRACT:
         element.value = FIELD_PRIME - element.value;
-        /* fall through */
+        [[fallthrough]];
     case TASK_ADD:
         orr_symbols_add(self->symbols, self->first, self->count,
                         orr_symbols_seed(&self->keys_coding, hash), element);

@@ -22,7 +22,7 @@
 
 /* This declaration moves the failure of each g_assert() out of the common path. Without it, gcc
  * 12 often jumps over that code, and a single commit takes 7 % longer. */
-__attribute__((cold)) __typeof__(g_assertion_message_expr) g_assertion_message_expr;
+__attribute__((cold)) typeof(g_assertion_message_expr) g_assertion_message_expr;
 
 #define RAFT_ENTRY_HEAD 13u                                    /* bytes before the content */
 #define RAFT_SNAPSHOT_SIZE_MAX (ORR_RAFT_SNAPSHOT_MAX + 4096u) /* with its configuration */

@@ -4,7 +4,6 @@
 #include "slotmap/preview.h"
 #include "slotmap/runs.h"
 
-#include <assert.h>
 #include <glib.h>
 
 /* An owner at a version. Many slots have the same, so a slot only names it: 32 KiB a map, and

@@ -7,7 +7,7 @@
 
 #define FLAGS_AT 6u
 
-G_STATIC_ASSERT(ORR_BUS_TAG_SIZE == ORR_SHA256_SIZE);
+static_assert(ORR_BUS_TAG_SIZE == ORR_SHA256_SIZE);
 
 struct OrrBusKey {
     OrrHmac hmac;

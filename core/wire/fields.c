@@ -52,8 +52,8 @@ static const Field FIELDS[] = {
 #define BYTE_FIELDS 9u                          /* So many have one byte. */
 #define SHORT_FIELDS 3u                         /* So many of a pulse have two or four bytes. */
 #define PULSE_FIELDS (G_N_ELEMENTS(FIELDS) - 5) /* A pulse has more than any other body. */
-G_STATIC_ASSERT((PULSE_FIELDS * FIELD_SIZE_MAX) - BYTE_FIELDS * 7 - SHORT_FIELDS * 4 + 2 <=
-                ORR_FIELDS_SIZE_MAX);
+static_assert((PULSE_FIELDS * FIELD_SIZE_MAX) - BYTE_FIELDS * 7 - SHORT_FIELDS * 4 + 2 <=
+              ORR_FIELDS_SIZE_MAX);
 
 size_t
 orr_store_short(uint8_t *at, uint64_t value)

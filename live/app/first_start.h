@@ -6,8 +6,6 @@
 #ifndef LIVE_APP_FIRST_START_H
 #define LIVE_APP_FIRST_START_H
 
-#include <stdbool.h>
-
 bool live_first_start_is_marked(const char *directory);
 /* Creates or removes the file, and syncs the directory. Returns NULL, or a reason that the
  * caller owns. */

@@ -231,7 +231,7 @@ static const char *const DECISIONS[] = {
     [ORR_TRACE_EMPTIED] = "The primary serves without the data that its shard once had.",
 };
 
-_Static_assert(G_N_ELEMENTS(DECISIONS) == ORR_TRACE_KINDS, "Each decision has a sentence.");
+static_assert(G_N_ELEMENTS(DECISIONS) == ORR_TRACE_KINDS, "Each decision has a sentence.");
 
 static void
 print_decisions(void)

@@ -15,7 +15,6 @@
 #define SIM_EXPLORE_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SIM_EXPLORE_NODES_MIN 3u

@@ -15,7 +15,7 @@
 #define TELLING_TRAITS                                                                         \
     (HUNT_LWW | HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_OLD_NODES)
 
-G_STATIC_ASSERT(SIM_COMMAND_REQUEST < 64);
+static_assert(SIM_COMMAND_REQUEST < 64);
 
 static void
 find_ingredients(const SimCauses *self, SimDraft *draft, SimCause *cause)

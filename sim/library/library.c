@@ -6,9 +6,9 @@
 #include "command.h"
 #include "command_options.h"
 
-G_STATIC_ASSERT((int)ORR_SIM_UNSAFE == SIM_EXIT_UNSAFE && (int)ORR_SIM_LATE == SIM_EXIT_LATE &&
-                (int)ORR_SIM_UNDECIDED == SIM_EXIT_UNDECIDED &&
-                (int)ORR_SIM_INVALID == SIM_EXIT_BAD_SCENARIO);
+static_assert((int)ORR_SIM_UNSAFE == SIM_EXIT_UNSAFE && (int)ORR_SIM_LATE == SIM_EXIT_LATE &&
+              (int)ORR_SIM_UNDECIDED == SIM_EXIT_UNDECIDED &&
+              (int)ORR_SIM_INVALID == SIM_EXIT_BAD_SCENARIO);
 
 struct OrrSimResult {
     OrrSimVerdict verdict;

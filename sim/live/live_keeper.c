@@ -160,13 +160,13 @@ serve(const SimLive *live, int socket, const char *program)
 }
 
 /* The program's output goes to standard error, because standard output has the report. */
-static void G_GNUC_NORETURN
+[[noreturn]] static void
 keep(const SimLive *live, int socket, const char *program)
 {
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
 
     set_signals(SIG_IGN);
-    if (setpgid(0, 0) != 0 || dup2(nothing, STDIN_FILENO) < 0) {
+    if (nothing < 0 || setpgid(0, 0) != 0 || dup2(nothing, STDIN_FILENO) < 0) {
         _exit(1);
     }
     (void)dup2(STDERR_FILENO, STDOUT_FILENO);

@@ -11,7 +11,6 @@
 #define SIM_DRAFT_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <tree.h>
 
 #include "scenario.h"

@@ -7,7 +7,6 @@
 
 #include <glib.h>
 #include <orrery/types.h>
-#include <stdbool.h>
 
 /* Of char *, owned. */
 typedef GPtrArray SimPhrase;

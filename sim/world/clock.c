@@ -1,6 +1,7 @@
 #include "clock.h"
 
 #include <glib.h>
+#include <stdckdint.h>
 
 __extension__ typedef __int128 Wide;
 
@@ -34,7 +35,7 @@ shows_ns(const SimClockPiece *piece, OrrTime virtual_ns)
     if (piece->drift_ppb == 0) {
         return piece->base_ns + (virtual_ns - piece->from_ns);
     }
-    if (!__builtin_mul_overflow(virtual_ns - piece->from_ns, piece->drift_ppb, &product)) {
+    if (!ckd_mul(&product, virtual_ns - piece->from_ns, piece->drift_ppb)) {
         return piece->base_ns + (virtual_ns - piece->from_ns) + divide_down_64(product, PPB);
     }
     Wide elapsed = (Wide)virtual_ns - piece->from_ns;

@@ -91,7 +91,7 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
         break;
     case SIM_DISK_LOSE_ID:
         host->config.id = *sim_roster_renew(world->names, host->index, NULL);
-        G_GNUC_FALLTHROUGH;
+        [[fallthrough]];
     case SIM_DISK_LOSE_ALL:
         sim_disk_kill(host->disk, world->now_ns);
         sim_disk_wipe(host->disk, SIM_WIPE_ALL);

@@ -461,7 +461,7 @@ sim_mover_on_event(SimWorld *world, uint32_t index, uint64_t turn)
     switch (sim_slot_move_status(mover->machine)->state) {
     case SIM_SLOT_READY:
         sim_slot_move_send(mover->machine, world->now_ns, KEYS_AT_ONCE, UINT64_MAX);
-        G_GNUC_FALLTHROUGH;
+        [[fallthrough]];
     case SIM_SLOT_ASKS:
         send_round(world, mover);
         break;

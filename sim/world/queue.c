@@ -28,7 +28,7 @@
 /* Slots hold events; `link` is the next slot of a bucket or of the free list, and CANCELLED. */
 #define CANCELLED (UINT64_C(1) << 32)
 
-_Static_assert(sizeof(SimEvent) == 64, "an event is a cache line");
+static_assert(sizeof(SimEvent) == 64, "an event is a cache line");
 
 /* The wheel has TURNS turns of 2^turn_bits buckets. A bucket's number is at_ns >> shift;
  * numbers of the current turn and of those up to `base` are in the wheel, higher ones in the

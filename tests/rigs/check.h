@@ -5,7 +5,6 @@
 
 #include <CUnit/Basic.h>
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -9,7 +9,6 @@
 #define SIM_BALANCE_CHANGE_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 typedef enum SimChangeKind {

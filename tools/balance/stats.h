@@ -10,7 +10,6 @@
 #ifndef SIM_BALANCE_STATS_H
 #define SIM_BALANCE_STATS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

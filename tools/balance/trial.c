@@ -1,6 +1,6 @@
 #include "trial.h"
 
-G_STATIC_ASSERT(SIM_TRIAL_REQUESTS % SIM_DRAW_BATCH == 0);
+static_assert(SIM_TRIAL_REQUESTS % SIM_DRAW_BATCH == 0);
 
 static OrrRng
 trial_rng(const SimStudy *study, size_t number, const char *purpose)

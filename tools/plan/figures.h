@@ -12,7 +12,6 @@
 
 #include <glib.h>
 #include <orrery/plan.h>
-#include <stdbool.h>
 
 typedef struct SimPlanFigures {
     OrrPlanSlot slots[ORR_SLOT_COUNT]; /* ORR_PLAN_UNKNOWN where nothing was read */

@@ -8,7 +8,6 @@
 
 #include <glib.h>
 #include <orrery/plan.h>
-#include <stdbool.h>
 
 typedef struct SimPlanNode {
     char *address; /* ip:port, or the id if there is none; for people */

@@ -2,8 +2,6 @@
 #ifndef SIM_REBALANCE_FAILURE_H
 #define SIM_REBALANCE_FAILURE_H
 
-#include <stdbool.h>
-
 typedef enum SimFailure {
     SIM_FAILURE_TARGET_FULL,
     SIM_FAILURE_TARGET_GONE,

@@ -15,7 +15,6 @@
 #include <orrery/settings.h>
 #include <orrery/slots.h>
 #include <orrery/types.h>
-#include <stdbool.h>
 
 /* A slot that the node gives away or takes: [93->-id] or [93-<-id]. */
 typedef struct SimOpenSlot {

@@ -121,7 +121,7 @@ say_step(SimSlotMove *self)
     switch (self->step) {
     case RENEW_TARGET:
         set_slot(self, "NODE", SIM_SIDE_SOURCE);
-        G_GNUC_FALLTHROUGH;
+        [[fallthrough]];
     case OPEN_TARGET:
         say(self, PLAIN, "CLUSTER SETSLOT %u IMPORTING %s %s", self->order.slot,
             self->ends[SIM_SIDE_SOURCE].id, self->takes_strays ? "STRAYS" : "");
@@ -137,7 +137,7 @@ say_step(SimSlotMove *self)
             say(self, STATE, "CLUSTER INFO");
         }
         say(self, DATABASES, "INFO keyspace");
-        G_GNUC_FALLTHROUGH;
+        [[fallthrough]];
     case LIST:
         list(self);
         break;
@@ -170,7 +170,7 @@ say_step(SimSlotMove *self)
         break;
     case SHUT_TARGET:
         list(self); /* Redis 8 lists no keys of a slot that it has stopped importing. */
-        G_GNUC_FALLTHROUGH;
+        [[fallthrough]];
     case SHUT_SOURCE:
     case TIDY_TARGET:
         set_slot(self, "STABLE", SIM_SIDE_NONE);

@@ -8,7 +8,6 @@
 #define SIM_REMOTE_SECURE_H
 
 #include <glib.h>
-#include <stdbool.h>
 
 typedef struct SimSecureFiles {
     const char *ca_file;   /* NULL, and no folder: the authorities that the system trusts */

@@ -10,7 +10,7 @@
 
 #define MAGIC "orrery warm 3\n"
 
-G_STATIC_ASSERT(sizeof(SimJournalHead) == 256);
+static_assert(sizeof(SimJournalHead) == 256);
 
 static uint64_t
 digest_of(const SimServers *servers, guint index)

@@ -234,7 +234,7 @@ orr_persist_moves(OrrPersist *persist, OrrBytes table)
     set(persist->state, TAG_MOVES, table.data, table.size);
 }
 
-G_STATIC_ASSERT(TAG_PLAN + ORR_PLAN_VALUES - 1 == TAG_PLAN_LAST);
+static_assert(TAG_PLAN + ORR_PLAN_VALUES - 1 == TAG_PLAN_LAST);
 
 void
 orr_persist_plan(OrrPersist *persist, OrrPlanValue which, OrrBytes value)

@@ -4,6 +4,7 @@
 #include <orrery/slots.h>
 
 #include <glib.h>
+#include <stdckdint.h>
 
 bool
 orr_arg_is(OrrBytes word, const char *text)
@@ -440,8 +441,8 @@ orr_expire_time(OrrCommandContext *context, int64_t number, OrrTimeUnit unit, bo
     int64_t scale = unit == ORR_UNIT_SECONDS ? 1000 : 1;
     int64_t base = absolute ? -context->wall_ahead_ms : context->wall_ms;
 
-    if ((positive && number <= 0) || __builtin_mul_overflow(number, scale, expire_ms) ||
-        __builtin_add_overflow(*expire_ms, base, expire_ms)) {
+    if ((positive && number <= 0) || ckd_mul(expire_ms, number, scale) ||
+        ckd_add(expire_ms, *expire_ms, base)) {
         orr_reply_error_about(context->reply, "ERR invalid expire time in '",
                               orr_bytes_of_string(context->command->name), "' command");
         return false;
@@ -463,8 +464,8 @@ orr_cursor_arg(OrrCommandContext *context, size_t index, uint64_t *cursor)
     for (; i < text.size && text.data[i] != 0 && valid; i++) {
         unsigned digit = text.data[i] - (unsigned)'0';
 
-        valid = digit <= 9 && !__builtin_mul_overflow(*cursor, UINT64_C(10), cursor) &&
-                !__builtin_add_overflow(*cursor, digit, cursor);
+        valid = digit <= 9 && !ckd_mul(cursor, *cursor, UINT64_C(10)) &&
+                !ckd_add(cursor, *cursor, digit);
     }
     *cursor = negative ? -*cursor : *cursor;
     if (!valid) {

@@ -393,8 +393,8 @@ run_discard(OrrCommandContext *context)
     orr_reply_ok(context->reply);
 }
 
-_Static_assert(ORR_PART_SIZE_MAX == 3u << 20 && ORR_TRANSACTION_SIZE_MAX == 1u << 30,
-               "what clients are told");
+static_assert(ORR_PART_SIZE_MAX == 3u << 20 && ORR_TRANSACTION_SIZE_MAX == 1u << 30,
+              "what clients are told");
 
 #define TOO_MUCH                                                                               \
     "a transaction writes at most 3 MiB in small values, so that nobody sees half of it; "

@@ -14,7 +14,7 @@
 #define TRACE_EVERY_NS (60 * ORR_NS_PER_S)
 #define NAME_SIZE_MAX (8u << 10) /* longer keys and fields are cut off */
 
-G_STATIC_ASSERT(3 * NAME_SIZE_MAX < ORR_LOG_META_MAX);
+static_assert(3 * NAME_SIZE_MAX < ORR_LOG_META_MAX);
 
 OrrConflicts *
 orr_conflict_log_list(const OrrNode *node)

@@ -5,7 +5,6 @@
 #include <hiredis/hiredis.h>
 #include <poll.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
