@@ -20,6 +20,8 @@ RELEASE = "5a935d6"
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 OLD_TREE = os.path.join(ROOT, "build-speed")
 OLD = os.path.join(OLD_TREE, "build", "orrery")
+# The release was written for an older compiler, so GCC 16 warns about it and must keep the parameters of its vector functions.
+OLD_FLAGS = {"CFLAGS": "-Wno-error -fno-ipa-sra -fzero-init-padding-bits=unions"}
 HUNT_RUNS = 50
 JOIN = """scenario: join
 version: 1
@@ -104,7 +106,8 @@ def balance(new: str, _work: str) -> None:
 
 
 def first_time(work: str, *words: str) -> None:
-    now, before = (cost(unpack(commit, os.path.join(work, commit)), *words, CCACHE_DISABLE="1") for commit in ("HEAD", RELEASE))
+    now, before = (cost(unpack(commit, os.path.join(work, commit)), *words, CCACHE_DISABLE="1", **flags)
+                   for commit, flags in (("HEAD", {}), (RELEASE, OLD_FLAGS)))
     row(f"s of the first ./dev {words[0]}", now.processor_s, before.processor_s)
 
 
@@ -118,7 +121,7 @@ def main() -> None:
     if len(sys.argv) < 2 or sys.argv[1].startswith("-") or not set(sys.argv[2:]) <= set(PARTS):
         sys.exit(__doc__)
     if not os.path.exists(OLD):
-        cost(unpack(RELEASE, OLD_TREE), "build")
+        cost(unpack(RELEASE, OLD_TREE), "build", **OLD_FLAGS)
     print("what,now,reference,its_value,ratio")
     for name in sys.argv[2:] or USUAL:
         with tempfile.TemporaryDirectory() as work:

@@ -2,9 +2,11 @@
 #   docker build -f ops/docker/Dockerfile -t orrery .
 FROM debian:12 AS build
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends gcc pkg-config meson ninja-build libglib2.0-dev \
+    && apt-get install -y --no-install-recommends clang-22 pkg-config meson ninja-build libglib2.0-dev \
        libyaml-dev libxxhash-dev libuv1-dev liburing-dev libssl-dev liblz4-dev libzstd-dev \
     && rm -rf /var/lib/apt/lists/*
+# Debian 12 has no package of GCC 16.
+ENV CC=clang-22
 WORKDIR /source
 COPY meson.build meson_options.txt ./
 COPY core core

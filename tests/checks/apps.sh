@@ -13,7 +13,7 @@ awk 'BEGIN { split("counter.c counter.yaml test.c", files) } /^```./ { to = file
 compile() {
     local flags
     read -ra flags < <(pkg-config --cflags --libs "$1")
-    cc -std=c11 -pedantic -Wall -Wextra -Werror "${@:2}" "${flags[@]}"
+    ${CC:-cc} -std=c23 -pedantic -Wall -Wextra -Werror "${@:2}" "${flags[@]}"
 }
 
 compile orrery -shared -fPIC counter.c -o counter.so

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An embedder's program, in C11 -pedantic and in C++, against the installed library alone; and the
+# An embedder's program, in C and in C++, against the installed library alone; and the
 # examples of the documentation, which must compile and say what it says they do.
 #   tests/checks/embed.sh DIRECTORY
 set -euo pipefail
@@ -28,17 +28,18 @@ done < <(grep -hv '^#include' "$include"/*.h | grep -oE '[a-z_/-]{2,}\.(c|h|md)\
 version=$(config --modversion)
 macros=$(echo ORR_VERSION_MAJOR.ORR_VERSION_MINOR.ORR_VERSION_PATCH ORR_VERSION_STRING | gcc -E -P -include "$include/version.h" -)
 [ "$(tr -d ' \n' <<<"$macros")" = "$version\"$version\"" ] || fail "version.h says $macros, and meson.build $version"
+# Programs that were written for released versions may be in C11 or C++17, so the headers stay valid in these.
+strict=(-pedantic -Wall -Wextra -Werror)
 for header in "$root"/sysroot/usr/include/orrery/*.h; do
     printf '#include <orrery/%s>\nint main(void) { return 0; }\n' "$(basename "$header")" >"$root/one.c"
-    gcc -std=c11 -pedantic -Wall -Wextra -Werror -fsyntax-only "$root/one.c" $cflags
-    g++ -std=c++17 -pedantic -Wall -Wextra -Werror -fsyntax-only -x c++ "$root/one.c" $cflags
+    gcc -std=c11 "${strict[@]}" -fsyntax-only "$root/one.c" $cflags
+    g++ -std=c++17 "${strict[@]}" -fsyntax-only -x c++ "$root/one.c" $cflags
 done
-gcc -std=c11 -pedantic -Wall -Wextra -Werror tests/checks/embed/embedder.c -o "$root/c" $flags
-g++ -std=c++17 -pedantic -Wall -Wextra -Werror -x c++ tests/checks/embed/embedder.c -o "$root/cxx" $flags
-for program in c cxx; do
-    LD_LIBRARY_PATH="$root/sysroot/usr/lib" "$root/$program"
+for compiler in "gcc -std=c11" "${CC:-cc} -std=c23" "g++ -x c++ -std=c++17" "g++ -x c++ -std=c++23"; do
+    $compiler "${strict[@]}" -include orrery/orrery.h tests/checks/embed/embedder.c -o "$root/embedder" $flags
+    LD_LIBRARY_PATH="$root/sysroot/usr/lib" "$root/embedder"
 done
-for compiler in gcc clang; do # the archive is for any of them, though ours optimised across files
+for compiler in gcc clang-22; do # the archive is for any of them, though ours optimised across files
     "$compiler" -std=c11 tests/checks/embed/embedder.c -o "$root/static" $cflags \
         "$root/sysroot/usr/lib/liborrery.a" -lglib-2.0 -lm
     "$root/static"
@@ -73,12 +74,12 @@ ninja -C "$parent/build" parent parent-shared >"$root/said" || { tail -30 "$root
 "$parent/build/parent"
 "$parent/build/parent-shared"
 
-# CMake finds what is installed.
-if command -v cmake >/dev/null; then
+# CMake finds what is installed. packages.sh tries a project for an older CMake, as users of release 0.1 have.
+if echo 'cmake_minimum_required(VERSION 4.4)' >"$root/version.cmake" && cmake -P "$root/version.cmake" 2>/dev/null; then
     mkdir -p "$root/cmake"
     cp tests/checks/embed/embedder.c "$root/cmake"
     cat >"$root/cmake/CMakeLists.txt" <<'END'
-cmake_minimum_required(VERSION 3.16)
+cmake_minimum_required(VERSION 4.4)
 project(parent C)
 find_package(orrery 0.999 QUIET)
 if(orrery_FOUND)
@@ -98,7 +99,7 @@ END
             { echo "orrery_USE_STATIC_LIBS=$static links the other library"; exit 1; }
     done
 else
-    echo "skipped: find_package(orrery), because cmake is not installed"
+    echo "skipped: find_package(orrery), because CMake 4.4 is not installed"
 fi
 
 # Each ```c block of the documentation is a whole program, in the order of `says`.
@@ -109,8 +110,8 @@ awk -v to="$root/readme" '
     inside { print > (to "-" count - 1 ".c") }' README.md docs/embedding.md docs/raft.md
 for i in "${!says[@]}"; do
     example=$root/readme-$i
-    gcc -std=c11 -pedantic -Wall -Wextra -Werror "$example.c" -o "$example" $flags
-    g++ -std=c++17 -pedantic -Wall -Wextra -Werror -x c++ "$example.c" -o "$example-cxx" $flags
+    ${CC:-cc} -std=c23 "${strict[@]}" "$example.c" -o "$example" $flags
+    g++ -std=c++23 "${strict[@]}" -x c++ "$example.c" -o "$example-cxx" $flags
     for program in "$example" "$example-cxx"; do
         LD_LIBRARY_PATH="$root/sysroot/usr/lib" "$program" >"$root/said"
         grep -qE -- "${says[$i]}" "$root/said" ||

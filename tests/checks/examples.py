@@ -31,7 +31,7 @@ def run(*command: str, code: int = 0) -> str:
 
 def build(package: str, *words: str) -> None:
     flags = run("pkg-config", "--cflags", "--libs", package).split()
-    run("cc", "-std=c11", "-pedantic", "-Wall", "-Wextra", "-Werror", *words, *flags)
+    run(*os.environ.get("CC", "cc").split(), "-std=c23", "-pedantic", "-Wall", "-Wextra", "-Werror", *words, *flags)
 
 
 class Cluster:

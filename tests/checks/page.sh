@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
 # The scripts and styles of the HTML report: tsc checks their types, and Biome lints them and checks their layout.
-# Exits with 77 if one of the two is missing.
+# Exits with 77 if the two are missing.
 #   tests/checks/page.sh [--write]      with --write, Biome formats the files
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-PATH=$PWD/build-tools/biome/bin:$PATH
-command -v tsc >/dev/null || { echo "tsc is missing (node-typescript)"; exit 77; }
-tsc -p sim/report/page
-command -v biome >/dev/null || { echo "the types are right, but biome is missing (tests/fetch-tools)"; exit 77; }
+tools=$PWD/build-tools/node/node_modules/.bin
+[ -x "$tools/tsc" ] || { echo "tsc and biome are missing: tests/fetch-tools brings them with Node.js 26"; exit 77; }
 cd sim/report/page
-biome check --error-on-warnings "$@" .
+"$tools/tsc" -p .
+"$tools/biome" check --error-on-warnings "$@" .

@@ -18,7 +18,7 @@ while read -r word; do
 done < <(awk '/^COPY/ && !/--from/ { for (i = 2; i < NF; i++) print $i }' ops/docker/Dockerfile)
 while read -r package; do
     grep -qwF -- "$package" dev || bad "the image builds with $package, which ./dev does not install"
-done < <(sed -n '1,/^WORKDIR/p' ops/docker/Dockerfile | grep -oE '\b(lib[a-z0-9-]+-dev|gcc|meson|ninja-build|pkg-config)\b' | sort -u)
+done < <(sed -n '1,/^WORKDIR/p' ops/docker/Dockerfile | grep -oE '\b(lib[a-z0-9-]+-dev|clang-[0-9]+|meson|ninja-build|pkg-config)\b' | sort -u)
 
 if command -v systemd-analyze >/dev/null; then
     systemd-analyze verify ops/systemd/orreryd@.service ops/systemd/orrery-monitor@.service 2>&1 |
