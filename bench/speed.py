@@ -106,8 +106,8 @@ def balance(new: str, _work: str) -> None:
 
 
 def first_time(work: str, *words: str) -> None:
-    now, before = (cost(unpack(commit, os.path.join(work, commit)), *words, CCACHE_DISABLE="1", **flags)
-                   for commit, flags in (("HEAD", {}), (RELEASE, OLD_FLAGS)))
+    now = cost(unpack("HEAD", os.path.join(work, "HEAD")), *words, CCACHE_DISABLE="1")
+    before = cost(unpack(RELEASE, os.path.join(work, RELEASE)), *words, CCACHE_DISABLE="1", **OLD_FLAGS)
     row(f"s of the first ./dev {words[0]}", now.processor_s, before.processor_s)
 
 
