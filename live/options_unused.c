@@ -4,7 +4,6 @@
 #include <boolean.h>
 #include <redis_unused.h>
 
-
 #include "options_key.h"
 
 #define ROW(name_, redis_, default_)                                                           \
