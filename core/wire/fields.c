@@ -147,7 +147,6 @@ orr_put_fields(OrrWriter *writer, const OrrMessage *message)
     size_t start = writer->used;
     OrrBody kind = orr_message_body(message->type);
 
-#pragma GCC unroll 16 /* makes sizes and offsets constants */
     for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
         const Field *field = &FIELDS[i];
         size_t size = 0;
@@ -206,7 +205,6 @@ orr_take_fields(OrrReader *body, OrrBytes fields, OrrMessage *message)
     OrrReader reader = {fields, false};
     OrrBody kind = orr_message_body(message->type);
 
-#pragma GCC unroll 16 /* makes sizes and offsets constants */
     for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
         if (belongs(&FIELDS[i], kind)) {
             memset((uint8_t *)message + FIELDS[i].at, 0, FIELDS[i].size);
@@ -220,7 +218,6 @@ orr_take_fields(OrrReader *body, OrrBytes fields, OrrMessage *message)
         if (data == NULL) {
             break;
         }
-#pragma GCC unroll 16
         for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
             if (FIELDS[i].tag == tag && belongs(&FIELDS[i], kind)) {
                 reader.failed |= !take_value(&FIELDS[i], orr_bytes(data, size),
