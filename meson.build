@@ -46,7 +46,7 @@ libm_dep = cc.find_library('m', required: false)
 xxhash_dep = dependency('libxxhash', version: '>=0.8.1').partial_dependency(includes: true, compile_args: true)
 
 # The path is relative to the folders of the three large libraries.
-precompiled = get_option('precompile') and cc.get_id() == 'gcc' ? ['../ops/pch/glib_pch.h'] : []
+precompiled = get_option('precompile') ? ['../ops/pch/glib_pch.h'] : []
 # These arguments link the objects as compiled, which saves optimising the whole tree once more.
 no_lto_args = get_option('b_lto') and cc.get_id() == 'gcc' ? ['-fno-lto'] : []
 beside_daemon_args = get_option('lto_daemon_only') ? no_lto_args : []

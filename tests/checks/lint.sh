@@ -22,10 +22,10 @@ old_files() {
 new_files() { git ls-files --cached --others --exclude-standard -- "$@" | grep -vxFf <(old_files; git ls-files --deleted) || true; }
 
 status=0
-# clang-tidy knows neither these options of gcc nor its precompiled headers.
+# clang-tidy knows neither these options of gcc nor precompiled headers.
 mkdir -p "$build/lint"
-sed 's/ -mstringop-strategy=[a-z]*//; s/ -fzero-init-padding-bits=[a-z]*//; s/ -fpch-preprocess//; s/ -include glib_pch.h//' \
-    "$build/compile_commands.json" >"$build/lint/compile_commands.json" || exit 2
+sed -E 's/ -(mstringop-strategy|fzero-init-padding-bits)=[a-z]*//g; s/ -fpch-preprocess//; s/ -include glib_pch.h//
+    s/ -include-pch [^ ]*//' "$build/compile_commands.json" >"$build/lint/compile_commands.json" || exit 2
 # The build has no benchmarks, so clang-tidy guesses their options and needs these folders.
 folders=()
 for folder in . sim sim/*/ tools config; do folders+=("--extra-arg=-idirafter$PWD/$folder"); done
@@ -35,7 +35,7 @@ for word in -Xclang -analyzer-config -Xclang "max-nodes=${ORR_LINT_STEPS:-225000
 new_files "$@" | sed '/\.[ch]$/!d' | xargs -r -d '\n' -n 1 -P "${ORR_LINT_JOBS:-$(nproc)}" \
     clang-tidy-22 -p "$build/lint" --quiet --warnings-as-errors='*' --header-filter='^$' \
     --extra-arg=-w --extra-arg=-D__builtin_c23_va_start=__builtin_va_start \
-    "${folders[@]}" "${budget[@]}" 2>&1 | sed '/ warnings* generated\.$/d' || status=1
+    "${folders[@]}" "${budget[@]}" 2>&1 | sed '/ warnings* generated\.$/d; / Processing file /d' || status=1
 new_files "$@" | sed '/\.py$/!d; /^tests\//d' | MYPYPATH=tests xargs -r -d '\n' -n 1 \
     mypy --strict --allow-untyped-calls --follow-imports=silent --ignore-missing-imports --no-error-summary \
     --cache-dir "$build/mypy" || status=1
