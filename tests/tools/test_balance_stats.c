@@ -183,7 +183,9 @@ test_beta_law_holds_for_rings_and_only_for_them(void)
 static void
 test_ring_cv_closed_form(void)
 {
-    enum { NODES = 10, POINTS = 16, RINGS = 400 };
+    constexpr unsigned NODES = 10;
+    constexpr unsigned POINTS = 16;
+    constexpr unsigned RINGS = 400;
     OrrRng rng = orr_rng_new(t_seed(3));
     double due[NODES];
     double cv[RINGS];

@@ -300,7 +300,9 @@ print_scenario(const Trial *trial, uint32_t cuts, bool one_way)
     for (size_t shard = 0; shard < shape->shards; shard++, comma = ", ") {
         printf("%s%c:", comma, (char)('a' + shard));
         for (size_t i = 0; i < shape->nodes; i++) {
-            printf(shape->shard_of[i] == shard ? " n%zu" : "", i + 1);
+            if (shape->shard_of[i] == shard) {
+                printf(" n%zu", i + 1);
+            }
         }
     }
     printf("}\n%s  voters: %s\n  settings: {node-timeout: 1s%s}\ntimeline:\n",
@@ -349,7 +351,9 @@ try_all(const Shape *shape, bool one_way, uint32_t sample, uint64_t planted, boo
 
         if (!holds(shape, cuts, one_way, planted, print && failed < SHOWN_MAX)) {
             failed++;
-            printf(print ? "failed: %u\n" : "", cuts);
+            if (print) {
+                printf("failed: %u\n", cuts);
+            }
         }
     }
     if (print) {

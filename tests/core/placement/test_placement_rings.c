@@ -7,7 +7,8 @@
 static double
 variation(OrrPlacementAlgorithm algorithm)
 {
-    enum { NODES = 50, SEEDS = 40 };
+    constexpr unsigned NODES = 50;
+    constexpr unsigned SEEDS = 40;
     double sum = 0;
 
     for (uint64_t seed = 0; seed < SEEDS; seed++) {

@@ -6,7 +6,8 @@
 static void
 check_weights(const OrrPlacementInfo *info)
 {
-    enum { NODES = 12, DRAWS = 60000 };
+    constexpr unsigned NODES = 12;
+    constexpr unsigned DRAWS = 60000;
     OrrPlacement *placement = rig_new(info->algorithm);
     unsigned counts[NODES] = {0};
     double total = 0;
@@ -44,7 +45,8 @@ test_shares_follow_weights(void)
 static void
 check_closed_form(const OrrPlacementInfo *info)
 {
-    enum { NODES = 9, DRAWS = 60000 };
+    constexpr unsigned NODES = 9;
+    constexpr unsigned DRAWS = 60000;
     OrrPlacement *placement = rig_of(info->algorithm, NODES);
     uint64_t shares[NODES];
     unsigned counts[NODES] = {0};

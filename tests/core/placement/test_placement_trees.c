@@ -8,7 +8,8 @@
 static void
 test_tree_of_several_levels(void)
 {
-    enum { NODES = 3000, DRAWS = 300000 };
+    constexpr unsigned NODES = 3000;
+    constexpr unsigned DRAWS = 300000;
     static unsigned counts[NODES];
     OrrPlacement *tree = rig_of(ORR_PLACEMENT_RENDEZVOUS_TREE, NODES);
     double heavy = 0;

@@ -41,7 +41,7 @@ rig_of(const OrrPaceSettings *settings)
     Rig rig = {.now = {1000 * S, NOON_S * 1000}};
 
     T_REQUIRE(orr_pace_new(settings, rig.now, &rig.pace) == ORR_OK);
-    step(&rig, (OrrPaceEvent){ORR_PACE_TIME});
+    step(&rig, (OrrPaceEvent){.type = ORR_PACE_TIME});
     return rig;
 }
 
@@ -50,7 +50,7 @@ wait_ms(Rig *rig, int64_t time_ms)
 {
     rig->now.mono_ns += time_ms * MS;
     rig->now.wall_ms += time_ms;
-    step(rig, (OrrPaceEvent){ORR_PACE_TIME});
+    step(rig, (OrrPaceEvent){.type = ORR_PACE_TIME});
 }
 
 /* ---- immediate */

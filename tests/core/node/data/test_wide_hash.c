@@ -40,7 +40,7 @@ test_expire_reads_no_field(void)
     OrrValue value;
     OrrSpot spot;
     OrrHash hash;
-    int name;
+    int name = 0;
 
     T_EQ(orr_keyspace_apply(keyspace, &record), ORR_OK);
     record.kind = ORR_RECORD_HASH_FIELD;

@@ -118,7 +118,7 @@ boot_with_evicted_fields(const char *first_commands)
     box_boot_all(box);
     box_run(box, 6 * SECOND);
     T_STR_EQ(say(box, 0, "HSET a b 1 c 1 d 1;HSET b f 1 g 1 h 1"), "3 3");
-    (void)say(box, 0, first_commands);
+    (void)say(box, 0, "%s", first_commands);
     for (int i = 0; i < 180; i++) {
         g_autofree char *line = g_strdup_printf("SET {b}%d %010000d", i, 0);
 
