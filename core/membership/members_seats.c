@@ -76,6 +76,7 @@ insert(OrrMembers *members, const OrrSeat *seat)
     members->seats[at] = *seat;
     members->seats_undated |= seat->since == UNDATED;
     members->seats[at].learned = !members->seats_watched;
+    members->seats[at].reported = false;
     if (members->settings->voters == ORR_VOTERS_PRIMARIES) {
         members->seats[at].fresh = orr_members_vote_begins(
             members, &seat->shard->id, orr_members_primary_of(members, seat->shard));

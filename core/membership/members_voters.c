@@ -313,6 +313,7 @@ clear_fresh(OrrMembers *members)
     for (uint32_t i = 0; i < members->seat_count; i++) {
         members->seats[i].fresh = false;
         members->seats[i].learned = false; /* its holder may take a moment longer */
+        members->seats[i].reported = false;
     }
     for (uint32_t i = 0; i < members->voters && all_vote(members); i++) {
         members->grants[i].voter->fresh_vote = false;
@@ -355,23 +356,6 @@ orr_members_firm_up(OrrMembers *members, OrrTime now_ns, OrrTime term_ns)
     }
 }
 
-void
-orr_members_note_knowing(OrrMembers *members, OrrMember *peer, bool same_members,
-                         bool same_slots, bool settled)
-{
-    if (same_members && (all_vote(members) || same_slots)) {
-        peer->seats_known = members->seats_change;
-    }
-    /* A readmitted voter has missed its own removal, so its word does not count. */
-    if (settled && !(all_vote(members) && peer->fresh_vote) && !members->voters_named &&
-        same_members && same_slots && !orr_members_is_settled(members)) {
-        clear_departed(members);
-        if (all_vote(members)) { /* nodes of 78bfeee may have new voters and not say so */
-            clear_fresh(members);
-        }
-    }
-}
-
 /* New voters */
 
 static OrrSeat *
@@ -398,11 +382,46 @@ set_fresh(OrrMembers *members, bool *fresh, bool is_new)
     }
 }
 
+/* The previous voters may have confirmed the change to the new voter alone, and failed since.
+ */
+static void
+settle_seat(OrrMembers *members, const OrrMember *voter)
+{
+    OrrSeat *seat = find_seat(members, voter);
+
+    if (seat != NULL && seat->fresh && seat->reported && voter->probe.was_new_voter) {
+        set_fresh(members, &seat->fresh, false);
+        seat->reported = false;
+    }
+}
+
+void
+orr_members_note_knowing(OrrMembers *members, OrrMember *peer, bool same_members,
+                         bool same_slots, bool settled)
+{
+    if (same_members && (all_vote(members) || same_slots)) {
+        peer->seats_known = members->seats_change;
+    }
+    /* A readmitted voter has missed its own removal, so its word does not count. */
+    if (settled && !(all_vote(members) && peer->fresh_vote) && !members->voters_named &&
+        same_members && same_slots && !orr_members_is_settled(members)) {
+        clear_departed(members);
+        if (all_vote(members)) { /* nodes of 78bfeee may have new voters and not say so */
+            clear_fresh(members);
+        } else {
+            settle_seat(members, peer);
+        }
+    }
+}
+
 static void
 note_voter(OrrMembers *members, OrrMember *voter, bool is_new, bool was_forgotten)
 {
-    OrrSeat *seat;
+    OrrSeat *seat = is_new || voter->probe.new_voter ? find_seat(members, voter) : NULL;
 
+    if (seat != NULL) {
+        seat->reported |= is_new && seat->fresh;
+    }
     voter->probe.was_new_voter |= is_new;
     if (voter->probe.new_voter == is_new) {
         return;
@@ -418,7 +437,6 @@ note_voter(OrrMembers *members, OrrMember *voter, bool is_new, bool was_forgotte
         }
         return;
     }
-    seat = find_seat(members, voter);
     if (seat != NULL && (seat->learned || was_forgotten) && seat->fresh != is_new) {
         set_fresh(members, &seat->fresh, is_new);
     }

@@ -261,6 +261,8 @@ typedef struct OrrSeat {
     /* The shard had its vote before this node joined, so its primary tells whether the vote is
      * `fresh`. */
     bool learned;
+    /* Its primary has reported the vote as `fresh`, and so can tell when it no longer is. */
+    bool reported;
 } OrrSeat;
 
 /* A former voter that was forgotten or has lost its slots. It still counts until the other
