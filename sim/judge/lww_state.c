@@ -209,7 +209,10 @@ sim_lww_copy(LwwItem *item, const LwwMember *member)
     }
     copy = &g_array_index(item->copies, LwwCopy, at);
     if (copy->life != member->life) {
-        *copy = (LwwCopy){.host = member->host, .life = member->life};
+        const LwwWrite *former =
+            sim_lww_order(copy->latest, copy->former) > 0 ? copy->latest : copy->former;
+
+        *copy = (LwwCopy){.host = member->host, .life = member->life, .former = former};
     }
     return copy;
 }

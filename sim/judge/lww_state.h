@@ -44,6 +44,7 @@ typedef struct LwwCopy {
     uint32_t life;          /* LwwMember.life */
     const LwwWrite *held;   /* now, or until it was dropped */
     const LwwWrite *latest; /* by stamp, of all that it has held */
+    const LwwWrite *former; /* It is the latest that the host has held in earlier lives. */
     OrrNewExpiry expiry;    /* the latest that it has held */
 } LwwCopy;
 

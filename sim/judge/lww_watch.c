@@ -191,6 +191,24 @@ has_listed_twin(const LwwMember *member, const LwwWrite *lost)
     return false;
 }
 
+/* True if the writer of `won` had received the delete `lost`, and a power cut took it. The
+ * write did follow that delete, so the conflict need not be listed (docs/lww.md, "Conflicts").
+ */
+static bool
+follows_unsynced_delete(const LwwWrite *won, const LwwWrite *lost)
+{
+    for (; lost->is_delete && won != NULL && won->index > lost->index; won = won->parent) {
+        const LwwMember *writer = won->writer;
+
+        if (writer != NULL && won->life == writer->life &&
+            sim_disk_has_had_power_cut(writer->world->hosts[writer->host].disk) &&
+            sim_lww_copy(lost->item, writer)->former == lost) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 {
@@ -206,7 +224,7 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
     check_return(member, sim_lww_copy(item, member)->latest, won);
     if (lost == NULL || lost->removed.wall_ms != 0 || orr_id_is_none(&lost->stamp.node) ||
-        may_know(won, lost)) {
+        may_know(won, lost) || follows_unsynced_delete(won, lost)) {
         return;
     }
     /* A value that had expired before the winner was written has lost nothing. */
