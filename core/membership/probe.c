@@ -21,7 +21,8 @@ has_settled_voters(const OrrDetector *detector)
 }
 
 static void
-fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
+fill_pulse(OrrDetector *detector, OrrPulse *pulse, bool lacks_voters_state, uint8_t *facts,
+           size_t room)
 {
     OrrContext *context = detector->context;
     const OrrMember *self = context->members->self;
@@ -30,7 +31,8 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->shard_epoch = self->shard->epoch;
     pulse->offset = orr_offset_in_history(context);
     pulse->members_digest = orr_members_digest(context->members);
-    if (orr_members_has_unsaved_departures(context->members)) {
+    if (orr_members_has_unsaved_departures(context->members) ||
+        (lacks_voters_state && context->members->has_unsaved_voters)) {
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }
     pulse->slots_digest = orr_slotmap_digest(context->slotmap);
@@ -92,6 +94,7 @@ typedef struct Extras {
     size_t count;
     OrrFact facts[EXTRAS_MAX];
     bool is_to_stranger;
+    bool is_to_old_release; /* The receiver does not read OrrPulse.voters_state. */
 } Extras;
 
 /* After the rumours: nodes of the first release read no further. */
@@ -127,7 +130,8 @@ send_pulse(OrrDetector *detector, const OrrAddress *to, OrrMessage *message,
     for (size_t i = 0; i < extras->count; i++) {
         used += orr_fact_encode(&extras->facts[i], facts + used, sizeof facts - used);
     }
-    fill_pulse(detector, &message->pulse, facts + used, sizeof facts - used - reserved);
+    fill_pulse(detector, &message->pulse, self->capabilities == 0 || extras->is_to_old_release,
+               facts + used, sizeof facts - used - reserved);
     used += message->pulse.facts.size;
     used += put_capabilities(self, facts + used, sizeof facts - used);
     if (has_contact) {
@@ -147,7 +151,7 @@ tell_with_probe(const OrrDetector *detector, OrrTime now_ns, const OrrMember *pe
                 bool with_shard)
 {
     const OrrMember *self = detector->context->members->self;
-    Extras extras = {.count = 0};
+    Extras extras = {.is_to_old_release = !orr_member_announced(peer, ORR_CAN_QUIESCE)};
 
     if (peer->probe.answered == 0) { /* who is asking */
         extras.facts[extras.count++] = orr_member_fact(self, now_ns);
@@ -241,11 +245,19 @@ orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEf
     orr_slowness_probe(detector, now_ns, peer, out);
 }
 
+static Extras
+introduce(const OrrDetector *detector, OrrTime now_ns)
+{
+    return (Extras){.count = 1,
+                    .facts = {orr_member_fact(detector->context->members->self, now_ns)},
+                    .is_to_stranger = true};
+}
+
 void
 orr_detector_meet(OrrDetector *detector, OrrTime now_ns, const OrrAddress *at, OrrEffects *out)
 {
     OrrMessage message = {.type = ORR_MESSAGE_MEET};
-    Extras self = {1, {orr_member_fact(detector->context->members->self, now_ns)}, true};
+    Extras self = introduce(detector, now_ns);
 
     message.pulse.probe = (uint64_t)now_ns;
     send_pulse(detector, at, &message, &self, out);
@@ -256,7 +268,7 @@ orr_detector_welcome(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to
                      const OrrMessage *question, OrrEffects *out)
 {
     OrrMessage message = {.type = ORR_MESSAGE_PONG};
-    Extras self = {1, {orr_member_fact(detector->context->members->self, now_ns)}, true};
+    Extras self = introduce(detector, now_ns);
 
     message.pulse.probe = question->pulse.probe;
     send_pulse(detector, to, &message, &self, out);
@@ -271,6 +283,7 @@ answer(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to, OrrMember *p
 
     extras.count = 0;
     extras.is_to_stranger = false;
+    extras.is_to_old_release = !orr_member_announced(peer, ORR_CAN_QUIESCE);
     orr_message_begin(&message, ORR_MESSAGE_PONG, sizeof message.pulse);
     message.pulse.probe = question->pulse.probe;
     message.pulse.has_unsaved_offset = detector->context->has_unsaved_offset;
