@@ -2,14 +2,20 @@
 # An embedder's program, in C and in C++, against the installed library alone; and the
 # examples of the documentation, which must compile and say what it says they do.
 #   tests/checks/embed.sh DIRECTORY
+# With ORR_TEST_ALL=1, as in `./dev sweep`, the library is optimised across files, as in the packages.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 root=$(realpath -m "$1")
 mkdir -p "$root"
-meson setup "$root/build" --prefix /usr --libdir lib -Dtests=false -Dbench=false \
-    -Dsimulator=false -Ddaemon=false --buildtype release -Doptimization=0 -Dprecompile=true -Db_lto=true >/dev/null
-meson compile -C "$root/build" >/dev/null
-DESTDIR="$root/sysroot" meson install -C "$root/build" >/dev/null
+# In a folder beside build/, and with its options, ccache has all objects already.
+build="build-embed"
+options=()
+[ -z "${ORR_TEST_ALL:-}" ] || options=(-Doptimization=0 -Db_lto=true)
+rm -rf $build
+meson setup $build --prefix /usr --libdir lib -Dtests=false -Dbench=false \
+    -Dsimulator=false -Ddaemon=false -Dprecompile=true "${options[@]}" >/dev/null
+meson compile -C $build >/dev/null
+DESTDIR="$root/sysroot" meson install -C $build >/dev/null
 export PKG_CONFIG_PATH="$root/sysroot/usr/lib/pkgconfig"
 config() { pkg-config --define-variable=prefix="$root/sysroot/usr" "$@" orrery; }
 cflags=$(config --cflags)

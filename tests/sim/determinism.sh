@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Same seed, same trace: each scenario runs once with each program. Programs that are built with -O0 are slow, so
 # they get only a sixth of the scenarios, and no long one. With ORR_TEST_ALL=1, as in `./dev sweep`, they get all.
+# A verdict that scenarios.sh has left in the folder ORR_VERDICTS gives the seed, and spares the first program's run.
 #   tests/sim/determinism.sh JOBS ORRERY...
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
@@ -8,16 +9,21 @@ jobs=$1
 shift
 programs=("$@")
 
-verdict() { timeout 600 "$1" run --json --seed 7 "$2" 2>/dev/null | tail -n 1; }
+verdict() { timeout 600 "$1" run --json --seed "$seed" "$2" 2>/dev/null | tail -n 1; }
 digest_in() { grep -oE '"digest": ?"[0-9a-f]+"' | grep -oE '[0-9a-f]{8,}'; }
 digest() { verdict "$@" | digest_in; }
 export -f verdict digest_in digest
 one() {
     local file=$1
     shift
-    local name said events first other reference=$1
+    local name said events first other reference=$1 seed=7 kept=${ORR_VERDICTS:-/nonexistent}/${file//\//-}
     name=$(basename "$file" .yaml)
-    said=$(verdict "$reference" "$file")
+    if [ -f "$kept" ]; then
+        said=$(<"$kept")
+        seed=$(sed -n 's/.*"seed":\([0-9]*\).*/\1/p' <<<"$said")
+    else
+        said=$(verdict "$reference" "$file")
+    fi
     first=$(digest_in <<<"$said")
     events=$(sed -n 's/.*"events":\([0-9]*\).*/\1/p' <<<"$said")
     [ -n "$first" ] || { echo "bad determinism $name: $reference gives no digest"; return; }
@@ -27,7 +33,7 @@ one() {
         if [[ -z ${ORR_TEST_ALL:-} && $program == *-O0/* ]] && ((${#name} % 6 || events > 300000)); then continue; fi
         other=$(digest "$program" "$file")
         if [ "$other" != "$first" ]; then
-            echo "bad determinism $name: '$first', but $program gives '$other'; a second run of $reference gives '$(digest "$reference" "$file")'"
+            echo "bad determinism $name, seed $seed: '$first', but $program gives '$other'; a second run of $reference gives '$(digest "$reference" "$file")'"
             return
         fi
     done

@@ -2,6 +2,7 @@
 # Every scenario with several seeds, and each of its naive variants, which must fail.
 #   tests/sim/scenarios.sh ORRERY PLANTED_ORRERY SEEDS JOBS
 # Prints `ok NAME` or `bad NAME`; what went wrong goes to standard error.
+# The verdict of one run of each scenario is left in the folder ORR_VERDICTS, if that is set.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 orrery=$1
@@ -10,6 +11,12 @@ seeds=$3
 jobs=$4
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
+
+many() { [ "$3" -eq 0 ] || timeout 600 "$orrery" "$1" "$2" --seeds "1..$3" -j "$jobs" --progress=never >"$out" 2>&1; }
+one() {
+    timeout 600 "$orrery" run --json --seed "$2" "$1" >"$out" 2>&1 || return
+    [ -z "${ORR_VERDICTS:-}" ] || tail -n 1 "$out" >"$ORR_VERDICTS/${1//\//-}"
+}
 
 for file in $(git ls-files 'scenarios/*.yaml'); do
     name=$(basename "$file" .yaml)
@@ -21,14 +28,19 @@ for file in $(git ls-files 'scenarios/*.yaml'); do
     # A file that the hunt has found shows its fault with its own seed.
     own=$(sed -n 's/^seed: \([0-9]\{3,\}\)$/\1/p' "$file")
     [[ -z $own || $file != */found/* ]] && own= || count=$(((seeds + 1) / 2))
-    command=sweep
-    grep -q '^variants:' "$file" && command=compare
-    if timeout 600 "$orrery" "$command" "$file" --seeds "1..$count" -j "$jobs" --progress=never >"$out" 2>&1 &&
-        { [ -z "$own" ] || timeout 600 "$orrery" run -q "$file" >"$out" 2>&1; }; then
+    if grep -q '^variants:' "$file"; then
+        many compare "$file" "$count" && { [ -z "$own" ] || one "$file" "$own"; }
+    elif [ -n "$own" ]; then
+        many sweep "$file" "$count" && one "$file" "$own"
+    else
+        many sweep "$file" $((count - 1)) && one "$file" "$count"
+    fi
+    # shellcheck disable=SC2181 # The status is that of one of three branches.
+    if [ $? -eq 0 ]; then
         echo "ok scenario $name"
     else
         echo "bad scenario $name"
-        { echo "--- $name"; tail -30 "$out"; } >&2
+        { echo "--- $name"; tail -30 "$out" | cut -c1-600; } >&2
     fi
 done
 grep -v '^#' tests/sim/seeds.txt | while read -r name numbers; do
