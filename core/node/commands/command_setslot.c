@@ -491,6 +491,21 @@ close_slot(OrrCommandContext *context, uint16_t slot)
     }
 }
 
+static bool
+would_open(OrrBytes word)
+{
+    return orr_word_is(word, "migrating") || orr_word_is(word, "importing");
+}
+
+/* If the other shard of a move of ranges has failed, an operator may decide the owner. The slot
+ * must not open, because the end of that move hides and deletes its keys. */
+static bool
+is_held_by_range(const OrrNode *node, uint16_t slot, OrrBytes word)
+{
+    return would_open(word) ? orr_ranges_of_slot(node, slot) != NULL
+                            : orr_ranges_reserve(node, slot);
+}
+
 /* NODE moves nothing if no living shard owns the slot. */
 static bool
 would_move(const OrrNode *node, uint16_t slot, OrrBytes word)
@@ -500,7 +515,7 @@ would_move(const OrrNode *node, uint16_t slot, OrrBytes word)
     if (orr_word_is(word, "node")) {
         return !orr_id_is_none(&view.shard) && !orr_node_shard_is_dead(node, &view.shard);
     }
-    return orr_word_is(word, "migrating") || orr_word_is(word, "importing");
+    return would_open(word);
 }
 
 void
@@ -529,7 +544,7 @@ orr_cluster_setslot(OrrCommandContext *context)
     } else if (node->era.change != NULL && node->era.change->is_pending(node) &&
                would_move(node, slot, word)) {
         orr_reply_error(context->reply, "TRYAGAIN The shard is changing to replication lww");
-    } else if (orr_ranges_reserve(node, slot)) {
+    } else if (is_held_by_range(node, slot, word)) {
         orr_reply_error(context->reply, orr_ranges_of_slot(node, slot)->imports
                                             ? "ERR Slot import in progress."
                                             : "ERR Slot export in progress.");
