@@ -30,7 +30,8 @@ majority_value(const OrrRaft *self, const OrrRaftMembers *members, const uint64_
     uint64_t falling[ORR_RAFT_MEMBERS_MAX];
     size_t count = 0;
     size_t voters = 0;
-    uint64_t of_all = UINT64_MAX; /* Restored voters count only here. */
+    size_t with_disk = 0;
+    uint64_t of_all = UINT64_MAX; /* Restored voters count only here (trust.h). */
 
     for (size_t i = 0; i < members->count; i++) {
         uint64_t disk = old ? members->member[i].old_disk : members->member[i].disk;
@@ -38,7 +39,8 @@ majority_value(const OrrRaft *self, const OrrRaftMembers *members, const uint64_
 
         if (disk != 0) {
             voters++;
-            of_all = MIN(of_all, is_counted ? values[i] : 0);
+            with_disk += is_counted;
+            of_all = MIN(of_all, self->peers[i].disk != 0 ? values[i] : 0);
         }
         if (is_counted && !orr_raft_is_restored(self, i)) {
             size_t at = count++;
@@ -50,7 +52,10 @@ majority_value(const OrrRaft *self, const OrrRaftMembers *members, const uint64_
         }
     }
     g_assert(voters > 0);
-    return count > voters / 2 ? falling[voters / 2] : of_all;
+    if (count > voters / 2) {
+        return falling[voters / 2];
+    }
+    return with_disk > voters / 2 ? of_all : 0;
 }
 
 uint64_t

@@ -2,8 +2,11 @@
  *
  * Such a member may have forgotten votes and acknowledged entries. So a quorum is a majority
  * without such members, or else all voters. Either way it includes a member that remembers, if
- * any voter does. The member can be trusted again when it has stored an entry that was proposed
- * after its start, and is committed. */
+ * any voter does. Among all voters, a minority may answer with another disk: these remember
+ * nothing, and cannot form a quorum if their disks return.
+ *
+ * The member can be trusted again when it has stored an entry that was proposed after its
+ * start, and is committed. */
 #ifndef ORR_RAFT_TRUST_H
 #define ORR_RAFT_TRUST_H
 

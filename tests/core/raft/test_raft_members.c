@@ -423,6 +423,46 @@ test_restored_voters_count_if_all_agree(void)
     story_end(rig);
 }
 
+/* S1 and S2 are restored, and S3 is wiped, so only the answers of all five are a quorum. */
+static void
+test_restored_voters_count_if_a_wiped_one_agrees(void)
+{
+    Rig *rig = story_of(5, 5);
+    guint sizes[] = {file_size(rig, S1), file_size(rig, S2)};
+
+    story_propose(rig, S1, 1, 8);
+    rig_wipe(rig, S3);
+    restore(rig, S1, sizes[S1], RAFT_TRUST_IF_UNANIMOUS);
+    restore(rig, S2, sizes[S2], RAFT_TRUST_IF_UNANIMOUS);
+    rig_run(rig, 20 * TIMEOUT_NS);
+    T_EQ(rig_leader(rig), RAFT_NOBODY);
+
+    T_EQ(rig_start(rig, S3), ORR_OK);
+    rig_run(rig, 10 * TIMEOUT_NS);
+    T_TRUE(rig_leader(rig) == S4 || rig_leader(rig) == S5);
+    T_EQ(rig->members[S1].commands, 1);
+    T_TRUE(rig_status(rig, S3).voter);
+    story_end(rig);
+}
+
+/* The disks of a wiped majority may return, and have entries that the restored voter lacks. */
+static void
+test_a_restored_voter_and_a_wiped_majority_elect_nobody(void)
+{
+    Rig *rig = story_of(3, 3);
+    guint size = file_size(rig, S1);
+
+    story_propose(rig, S1, 1, 8);
+    rig_wipe(rig, S2);
+    rig_wipe(rig, S3);
+    restore(rig, S1, size, RAFT_TRUST_IF_UNANIMOUS);
+    T_EQ(rig_start(rig, S2), ORR_OK);
+    T_EQ(rig_start(rig, S3), ORR_OK);
+    rig_run(rig, 20 * TIMEOUT_NS);
+    T_EQ(rig_leader(rig), RAFT_NOBODY);
+    story_end(rig);
+}
+
 /* A list of members that cannot work is refused. */
 static void
 test_bad_lists_are_refused(void)
@@ -555,6 +595,8 @@ static const Test TESTS[] = {
     TEST(test_a_wiped_voter_is_not_its_former_self),
     TEST(test_a_restored_voter_forms_no_majority),
     TEST(test_restored_voters_count_if_all_agree),
+    TEST(test_restored_voters_count_if_a_wiped_one_agrees),
+    TEST(test_a_restored_voter_and_a_wiped_majority_elect_nobody),
     TEST(test_bad_lists_are_refused),
     TEST(test_founding_needs_fresh_answers),
     TEST(test_a_new_leader_commits_before_it_changes),
