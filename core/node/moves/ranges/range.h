@@ -106,6 +106,7 @@ typedef struct OrrRangeMove {
         OrrTime paused_at; /* 0: no pause is being measured */
         bool given;        /* the claim for the target has taken effect */
         bool aborting;     /* no claim will follow, and the abort waits for its decision */
+        bool rolled_back;  /* It is certain that this move has given no slot away. */
         bool queried;      /* the target has told which claims it knows */
         bool adopted;      /* only a question of the target told of this move */
         bool released;     /* the target no longer needs this shard's keys */
@@ -208,12 +209,6 @@ void orr_range_fail(OrrNode *node, OrrRangeMove *move, OrrRangeFailure failure,
 void orr_range_forget_failure(OrrRangeMove *move);
 /* Ends the move in the state that its failure says. */
 void orr_range_end(OrrNode *node, OrrRangeMove *move);
-void orr_range_flush(OrrNode *node, OrrSlotRange range);
-/* Deletes the keys of slots that other shards own, or with `all` of all its slots. Under lww
- * the next barrier does that. Returns false if no slot is to lose its keys. */
-bool orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all);
-/* The same; the move ends when disk and replicas have that. */
-void orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all);
 void orr_range_barrier_set(OrrNode *node, OrrRangeMove *move, bool sync);
 bool orr_range_barrier_passed(const OrrNode *node, const OrrRangeMove *move);
 /* True if it is time to repeat a question; then not again for a while. */
@@ -259,6 +254,17 @@ void orr_range_tell_failure(OrrNode *node, const OrrId *shard, const OrrId *name
                             const char *text);
 /* Notes the failure that a FAILED message tells. */
 void orr_range_hear_failure(OrrNode *node, OrrRangeMessage *message);
+
+/* range_delete.c */
+void orr_range_flush(OrrNode *node, OrrSlotRange range);
+/* Deletes the keys of slots that other shards own, or with `all` of all its slots. Under lww
+ * the next barrier does that. Returns false if no slot is to lose its keys. */
+bool orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all);
+/* The same; the move ends when disk and replicas have that. */
+void orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all);
+/* Lists and deletes the keys of slots that other shards have taken during the cleaning. The
+ * move has hidden these keys from the node's own search for them, and must have ended. */
+void orr_range_drop_strays(OrrNode *node, const OrrRangeMove *move);
 
 /* range_table.c */
 /* Writes the table with this move, syncs it, and has the replicas told. */

@@ -60,6 +60,7 @@ orr_range_unlist(OrrNode *node, OrrRangeMove *move)
     }
     keep_last(claims, CLAIMS_MAX);
     orr_open_changed(node, node->out);
+    orr_range_drop_strays(node, move);
 }
 
 void
