@@ -77,6 +77,7 @@ conclude(OrrNode *node, OrrRangeMove *move, bool kept)
     } else {
         orr_range_fail(node, move, ORR_RANGE_CONFLICT, "The target did not get all slots");
     }
+    move->out.undelivered |= kept && !move->out.given;
     orr_range_clean(node, move, false);
 }
 
@@ -225,5 +226,6 @@ orr_range_on_done(OrrNode *node, OrrRangeMessage *message)
     if (move != NULL && (move->out.given || move->inherited)) {
         orr_range_end_pause(node, move);
         move->out.released |= (message->head->flags & ORR_RANGE_ON_DISK) != 0;
+        move->out.undelivered |= (message->head->flags & ORR_RANGE_NO_COPY) != 0;
     }
 }

@@ -75,7 +75,7 @@ was_taken_from_source(const OrrNode *node, const OrrRangeMove *move,
                       const OrrSlotsRecord *owner)
 {
     return !move->view.imports && !orr_node_may_lose_data(node) &&
-           (move->out.rolled_back ||
+           (move->out.undelivered ||
             (owner->version <= move->version && !orr_id_equal(&owner->shard, &move->shard)));
 }
 
@@ -116,6 +116,7 @@ orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
 
     orr_range_end_pause(node, move);
     move->was_handing_over = move->view.state == ORR_RANGE_HANDING_OVER;
+    move->in.has_deleted_copy = all;
     orr_range_enter(node, move, ORR_RANGE_CLEANING);
     bool drops = move->listed && orr_range_delete(node, move, all);
 

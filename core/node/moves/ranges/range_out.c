@@ -322,7 +322,7 @@ give_up(OrrNode *node, OrrRangeMove *move)
     OrrMove head = {.verdict = (uint8_t)move->view.failure, .version = move->version};
 
     orr_range_tell_failure(node, &move->shard, &move->view.name, head, move->view.message);
-    move->out.rolled_back = true;
+    move->out.undelivered = true;
     orr_range_clean(node, move, false);
 }
 
