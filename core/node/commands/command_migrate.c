@@ -6,6 +6,7 @@
 #include "node/moves/keys/move.h"
 #include "node/moves/migrate.h"
 #include "node/moves/outside/away.h"
+#include "node/moves/ranges/ranges.h"
 
 #define FIRST_OPTION 6u
 
@@ -244,7 +245,8 @@ begin(OrrCommandContext *context, OrrMigrate *wish)
 static bool
 member_takes(OrrCommandContext *context, const OrrMigrate *wish)
 {
-    const OrrMember *self = orr_node_self(orr_command_node(context));
+    const OrrNode *node = orr_command_node(context);
+    const OrrMember *self = orr_node_self(node);
     char absent[ORR_ID_HEX_SIZE + 1];
 
     if (wish->database != 0) {
@@ -255,7 +257,10 @@ member_takes(OrrCommandContext *context, const OrrMigrate *wish)
     } else if (!orr_member_is_primary(wish->target)) {
         orr_reply_error(context->reply,
                         "ERR Target instance replied with error: " ORR_ERROR_REPLICA);
-    } else if (orr_mates_find_absent(orr_command_node(context), absent)) {
+    } else if (orr_ranges_of_slot(node, orr_node_migrate_slot(node, wish)) != NULL) {
+        orr_reply_error(context->reply, "ERR The slot is in a move of whole ranges. Wait until "
+                                        "CLUSTER GETSLOTMIGRATIONS shows its end");
+    } else if (orr_mates_find_absent(node, absent)) {
         g_autofree char *error = g_strdup_printf("ERR " ORR_MATE_ABSENT, absent);
 
         orr_reply_error(context->reply, error);

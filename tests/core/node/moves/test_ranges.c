@@ -128,6 +128,7 @@ test_the_caller_sets_the_pace(void)
     T_EQ(newest(box, SOURCE)->state, ORR_RANGE_COPYING);
     T_TRUE(newest(box, TARGET)->keys >= 100 && newest(box, TARGET)->keys < 112);
     T_STR_EQ(setslot(box, SOURCE, "MIGRATING", TARGET), "-ERR Slot export in progress.\r\n");
+    T_TRUE(g_str_has_prefix(migrate_from(box, SOURCE, "{b}1"), "-ERR The slot is in a move"));
     T_STR_EQ(ask(box, SOURCE, "CLUSTER MIGRATESLOTS SLOTSRANGE 3250 3350"),
              "-ERR I am already migrating slot 3300.\r\n");
 
