@@ -232,6 +232,17 @@ is_safe(const OrrNode *node, uint64_t offset)
                             (OrrHolders){.disk = true, .all = ORR_MATES_ELECTABLE});
 }
 
+/* With `appendfsync: no` nothing else may ever sync the log, so this also starts a sync. */
+static bool
+has_become_safe(OrrNode *node, uint64_t offset, OrrEffects *out)
+{
+    if (is_safe(node, offset)) {
+        return true;
+    }
+    (void)orr_move_is_synced(node, MIN(offset, orr_copies_position(node)), out);
+    return false;
+}
+
 /* A slot may come back as soon as this shard has answered. Neither a power cut nor a failover
  * may then bring back the keys that it had before the slot was taken. */
 bool
@@ -448,11 +459,12 @@ update_guards(OrrNode *node, OrrEffects *out)
     if (node->moves->reign == 0) {
         return;
     }
-    if (strays->dropped_until != 0 && orr_node_leads(node) && orr_missed_has_safe_drops(node)) {
+    if (strays->dropped_until != 0 && orr_node_leads(node) &&
+        has_become_safe(node, strays->dropped_until, out)) {
         strays->dropped_until = 0;
     }
     if (stored->exported_groups != 0 && orr_node_leads(node) &&
-        is_safe(node, stored->exported_until)) {
+        has_become_safe(node, stored->exported_until, out)) {
         stored->exported_groups = 0;
         orr_open_changed(node, out);
     }
