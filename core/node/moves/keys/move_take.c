@@ -88,6 +88,19 @@ may_take_unasked(const OrrNode *node, uint16_t slot, const OrrId *owner)
             orr_node_may_lose_data(node) || orr_keyspace_count_slot(node->keyspace, slot) > 0);
 }
 
+/* The operator has given up the keys of an owner that was dead. If that owner returns and still
+ * has the slot, it accepts new writes, and its next failure needs a new command. */
+static void
+note_owner_return(OrrNode *node, OrrOpenSlot *open)
+{
+    OrrId owner = orr_slotmap_get(node->context.slotmap, open->slot).shard;
+
+    if (!orr_node_owns(node, open->slot) && !orr_node_shard_is_dead(node, &owner)) {
+        orr_slot_set_put(&node->moves->asked_of_dead, open->slot, false);
+        open->has_warned = false;
+    }
+}
+
 static void
 ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
@@ -243,6 +256,7 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
             /* given before anybody asked for it */
             orr_open_turn(node, one, ORR_OPEN_TAKING, one->version, out);
         } else if (one->state == ORR_OPEN_TAKING) {
+            note_owner_return(node, one);
             take(node, one, out);
         } else if (one->taken_as != 0 && one->effective) {
             resume_take(node, one, out);
