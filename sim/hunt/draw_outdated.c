@@ -408,14 +408,92 @@ draw_forgotten_owner(Timeline *self)
     draw->settle_ms = end_ms + 2 * draw->timeout_ms;
 }
 
-/* The choice has a stream of its own, so that it shifts no draw of the other runs. */
+static void
+aim_at_slot(SimDraw *draw, unsigned slot)
+{
+    g_autofree char *number = g_strdup_printf("%u", slot);
+
+    sim_templates_set(&draw->templates, "one-slot", number);
+    sim_templates_set(&draw->templates, "set-slot", "CLUSTER SETSLOT {one-slot}");
+}
+
+/* The operators give most busy slots of the absent shard to one shard, and seldom one to
+ * another. The result is the time of their last command. */
+static unsigned
+draw_seizures(Timeline *self, unsigned absent, unsigned present, unsigned at_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned count = draw->cluster->shard_count;
+    unsigned third = (absent + 1 + sim_templates_below(templates, MAX(count, 2) - 1)) % count;
+    unsigned taker = sim_templates_chance(templates, 70) ? present : third;
+    unsigned percent = sim_templates_number(templates, "{100|100|50}");
+    unsigned gap_ms = sim_templates_number(templates, "{0|20|400}");
+
+    for (unsigned slot = draw->busy.first; slot <= draw->busy.last; slot++) {
+        if (sim_templates_chance(templates, percent)) {
+            aim_at_slot(draw, slot);
+            set_ends(draw, absent, sim_templates_chance(templates, 92) ? taker : third);
+            sim_draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
+            at_ms += sim_templates_below(templates, gap_ms + 1);
+        }
+    }
+    return at_ms;
+}
+
+/* In these runs the operators take slots from one end of an unfinished move of ranges:
+ *
+ *     ^ the busy slots begin to move
+ *       |------ from one of its phases on, one end is away ------|
+ *                   ^ ^ ^ the other end or a third shard takes the slots
+ *           ^               ^                                     ^  ^ nodes of both ends fail
+ */
+static void
+draw_interrupted_move(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    g_autoptr(GPtrArray) absences = sim_draw_rows_of(sim_hunt_absences);
+    g_autofree char *trigger = sim_templates_expand(
+        templates, "when move reaches {starting|copying|following|paused|paused|paused|"
+                   "handing-over|handing-over|cleaning} {|||{delay}}");
+    unsigned ends[2] = {draw->home, draw->away};
+    unsigned absent = sim_templates_chance(templates, 35);
+    unsigned move_ms = 3 * FIRST_MS;
+    unsigned lasts_ms = sim_draw_between_ms(draw, 250, 900);
+    unsigned taken_ms = move_ms + sim_draw_between_ms(draw, 100, 300);
+    unsigned moments[] = {move_ms, taken_ms, move_ms + lasts_ms, move_ms + lasts_ms};
+
+    set_ends(draw, ends[0], ends[1]);
+    sim_draw_from(self, sim_hunt_busy_moves, "{member}", move_ms, 0);
+    sim_draw_aim_at(draw, ends[absent]);
+    sim_draw_among(self, absences, "shard {shard}", move_ms, lasts_ms, trigger);
+    moments[1] = draw_seizures(self, ends[absent], ends[!absent], taken_ms);
+    for (unsigned i = sim_templates_number(templates, "{0|1|1|2|4}"); i > 0; i--) {
+        unsigned end = sim_templates_below(templates, 2);
+        unsigned at_ms = moments[sim_templates_below(templates, G_N_ELEMENTS(moments))] +
+                         sim_draw_span_ms(draw, 2 * draw->timeout_ms);
+
+        set_ends(draw, ends[end], ends[!end]);
+        sim_draw_from(
+            self,
+            sim_templates_chance(templates, 30) ? sim_hunt_absences : sim_hunt_owner_changes,
+            "{{primary}|{member}|shard {shard}}", at_ms, sim_draw_between_ms(draw, 10, 400));
+    }
+    draw->settle_ms = MAX(self->last_ms, move_ms + lasts_ms) + 3 * draw->timeout_ms;
+}
+
+/* The choices have streams of their own, so that they shift no draw of the other runs. */
 void
 sim_draw_reassignments(Timeline *self)
 {
     SimDraw *draw = self->draw;
     OrrRng rng = orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("late verdict"));
+    OrrRng moves = orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("moves"));
 
-    if ((draw->traits & HUNT_RAFT) != 0 && orr_rng_below(&rng, 5) < 2) {
+    if (orr_rng_below(&moves, 4) == 0) {
+        draw_interrupted_move(self);
+    } else if ((draw->traits & HUNT_RAFT) != 0 && orr_rng_below(&rng, 5) < 2) {
         draw_late_verdict(self);
     } else if (orr_rng_below(&rng, 4) == 0) {
         draw_missed_outcome(self);

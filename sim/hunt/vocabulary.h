@@ -145,6 +145,7 @@ extern const SimHuntRow sim_hunt_returns[];
 extern const SimHuntRow sim_hunt_owner_changes[];
 extern const SimHuntRow sim_hunt_detours[];
 extern const SimHuntRow sim_hunt_range_moves[];
+extern const SimHuntRow sim_hunt_busy_moves[];
 extern const SimHuntRow sim_hunt_empty_returns[];
 extern const SimHuntRow sim_hunt_outages[];
 extern const SimHuntRow sim_hunt_slow_successors[];
