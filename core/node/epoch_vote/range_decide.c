@@ -18,19 +18,27 @@ tell_outcome(OrrNode *node, const OrrId *shard, const OrrId *name, const GArray 
 static bool
 is_decided(const OrrNode *node, const OrrRangeMove *move)
 {
-    const OrrId *own = orr_range_own_shard(node);
-    uint32_t given = orr_range_count_owned(node, move, &move->shard, move->version);
+    return orr_range_count_owned(node, move, &move->shard, move->version) >
+           orr_range_count_owned(node, move, &move->shard, move->version + 1);
+}
 
-    return given > orr_range_count_owned(node, move, &move->shard, move->version + 1) ||
-           (given > 0 && orr_range_count_owned(node, move, own, 0) == 0);
+/* True if later claims have left this shard nothing to decide. They may be an operator's, so
+ * the target may have an outdated copy of the keys, or none. */
+static bool
+is_overtaken(const OrrNode *node, const OrrRangeMove *move)
+{
+    return orr_range_count_owned(node, move, &move->shard, move->version) > 0 &&
+           orr_range_count_owned(node, move, orr_range_own_shard(node), 0) == 0;
 }
 
 /* Returns false while some slots have yet to follow the decision. */
 static bool
 complete_claim(OrrNode *node, OrrRangeMove *move)
 {
-    if (!move->out.given && !move->out.adopted && is_decided(node, move)) {
+    if (!move->out.given && !move->out.adopted &&
+        (is_decided(node, move) || is_overtaken(node, move))) {
         move->out.given = true;
+        move->out.undelivered |= !is_decided(node, move);
         orr_range_list(node, move);
     }
     if (!move->out.given) {
@@ -226,6 +234,5 @@ orr_range_on_done(OrrNode *node, OrrRangeMessage *message)
     if (move != NULL && (move->out.given || move->inherited)) {
         orr_range_end_pause(node, move);
         move->out.released |= (message->head->flags & ORR_RANGE_ON_DISK) != 0;
-        move->out.undelivered |= (message->head->flags & ORR_RANGE_NO_COPY) != 0;
     }
 }

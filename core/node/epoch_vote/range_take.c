@@ -7,16 +7,12 @@ static void
 tell_done(OrrNode *node, const OrrId *shard, const OrrId *name)
 {
     g_autoptr(GByteArray) body = orr_range_body(name);
-    const OrrRangeMove *move = orr_ranges_logged(node, name);
-    OrrMove head = {.flags = ORR_RANGE_ON_DISK};
     OrrEffects *stored;
 
-    if (move != NULL && move->in.has_deleted_copy) {
-        head.flags |= ORR_RANGE_NO_COPY;
-    }
     orr_persist_slots(node->persist, node->context.slotmap, orr_range_own_shard(node));
     stored = orr_persist_commit(node->persist, node->now, NULL, NULL, 0, node->out);
-    orr_range_send(node, shard, ORR_MESSAGE_RANGE_DONE, head, body, stored);
+    orr_range_send(node, shard, ORR_MESSAGE_RANGE_DONE, (OrrMove){.flags = ORR_RANGE_ON_DISK},
+                   body, stored);
 }
 
 static void

@@ -50,7 +50,6 @@ enum {
     ORR_RANGE_UNKNOWN = 1u << 3,   /* FAILED: the source does not know the move */
     ORR_RANGE_ON_DISK = 1u << 4,   /* DONE: the target will not forget that it owns the slots */
     ORR_RANGE_MERGES = 1u << 5,    /* BEGIN: the source runs lww */
-    ORR_RANGE_NO_COPY = 1u << 6,   /* DONE: the target has deleted its copy */
 };
 
 typedef struct OrrRangeStream OrrRangeStream;
@@ -107,7 +106,7 @@ typedef struct OrrRangeMove {
         OrrTime paused_at; /* 0: no pause is being measured */
         bool given;        /* the claim for the target has taken effect */
         bool aborting;     /* no claim will follow, and the abort waits for its decision */
-        bool undelivered;  /* The keys have not become the target's by this move. */
+        bool undelivered;  /* The target may lack keys of slots that it owns. */
         bool queried;      /* the target has told which claims it knows */
         bool adopted;      /* only a question of the target told of this move */
         bool released;     /* the target no longer needs this shard's keys */
@@ -117,7 +116,6 @@ typedef struct OrrRangeMove {
         uint64_t piece; /* our number of the large value that is arriving; or 0 */
         OrrBlob *value; /* Under lww its pieces gather here; or NULL. */
         bool owes_ack;
-        bool has_deleted_copy;
         bool replicas_sync; /* the table asks the replicas to sync their logs */
         bool replicas_synced;
         uint64_t given_in; /* the source's epoch in its last OUTCOME; or 0 */
@@ -181,8 +179,6 @@ orr_range_mates(const OrrRangeMove *move)
 /* ranges.c */
 OrrRanges *orr_ranges_get(OrrNode *node);
 OrrRangeMove *orr_ranges_running(const OrrNode *node, const OrrId *name);
-/* The same, also if the move has ended and is still in the log of finished ones. */
-const OrrRangeMove *orr_ranges_logged(const OrrNode *node, const OrrId *name);
 OrrRangeMove *orr_ranges_at(const OrrNode *node, uint16_t slot);
 /* A running move that has one of these slots, and the slot; or NULL. */
 OrrRangeMove *orr_ranges_overlap(const OrrNode *node, const GArray *slots, uint16_t *slot);

@@ -116,7 +116,6 @@ orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
 
     orr_range_end_pause(node, move);
     move->was_handing_over = move->view.state == ORR_RANGE_HANDING_OVER;
-    move->in.has_deleted_copy = all;
     orr_range_enter(node, move, ORR_RANGE_CLEANING);
     bool drops = move->listed && orr_range_delete(node, move, all);
 

@@ -15,7 +15,7 @@
 #define CLAIMS_MAX 4096u /* with those of the last one; the oldest are dropped */
 
 enum { SLOTS = 5, PEER, MOVE, CLAIM };
-enum { IMPORTS = 1u << 0, GIVEN = 1u << 1, SYNC = 1u << 2 };
+enum { IMPORTS = 1u << 0, GIVEN = 1u << 1, SYNC = 1u << 2, UNDELIVERED = 1u << 3 };
 
 void
 orr_range_list(OrrNode *node, OrrRangeMove *move)
@@ -101,6 +101,7 @@ orr_ranges_encode(const OrrNode *node, GByteArray *table)
         orr_open_add_entry(table,
                            (uint16_t)((view->imports ? IMPORTS : 0) |
                                       (move->out.given ? GIVEN : 0) |
+                                      (move->out.undelivered ? UNDELIVERED : 0) |
                                       (move->in.replicas_sync ? SYNC : 0)),
                            MOVE, &view->name, move->version);
     }
@@ -185,6 +186,7 @@ learn_move(OrrNode *node, const Reading *reading, bool from_disk)
     move->listed = true;
     move->in.replicas_sync = (entry->slot & SYNC) != 0;
     move->out.given = (entry->slot & GIVEN) != 0;
+    move->out.undelivered = (entry->slot & UNDELIVERED) != 0;
     orr_range_inherit(node, move);
     for (size_t i = 0; move->out.given && i < move->view.range_count; i++) {
         learn_claim(node, &(OrrSlotsRecord){move->shard, move->version, move->view.slots[i]},

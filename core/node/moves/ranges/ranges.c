@@ -118,27 +118,16 @@ orr_node_range_move(const OrrNode *node, size_t index)
     return &((const OrrRangeMove *)g_ptr_array_index(all, all->len - 1 - index))->view;
 }
 
-const OrrRangeMove *
-orr_ranges_logged(const OrrNode *node, const OrrId *name)
-{
-    const GPtrArray *all = node->transit.ranges != NULL ? node->transit.ranges->all : NULL;
-
-    for (guint i = all != NULL ? all->len : 0; i-- > 0;) {
-        const OrrRangeMove *move = g_ptr_array_index(all, i);
-
-        if (orr_id_equal(&move->view.name, name)) {
-            return move;
-        }
-    }
-    return NULL;
-}
-
 const OrrRangeView *
 orr_ranges_find(const OrrNode *node, const OrrId *name)
 {
-    const OrrRangeMove *move = orr_ranges_logged(node, name);
+    for (size_t i = 0;; i++) {
+        const OrrRangeView *view = orr_node_range_move(node, i);
 
-    return move != NULL ? &move->view : NULL;
+        if (view == NULL || orr_id_equal(&view->name, name)) {
+            return view;
+        }
+    }
 }
 
 const OrrRangeView *
