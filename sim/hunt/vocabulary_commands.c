@@ -266,6 +266,8 @@ static const SimHuntRow manual_moves[] = {
      NULL},
     {3, "admin {{source}|primaries} CLUSTER {CANCELSLOTMIGRATIONS|MIGRATION CANCEL ALL}",
      HUNT_PLANS, 0, 0, NULL},
+    {6, "migrate slots {few-slots} from {source} to {target} without migrating", HUNT_SHARDS, 0,
+     HUNT_KEY_MOVES, NULL},
     {2, "admin {any-primary} {set-slot} IMPORTING {source}", HUNT_SHARDS, 0,
      HUNT_KEY_MOVES | HUNT_OPENS_BY_HAND, "admin primaries {set-slot} STABLE"},
     {2, "admin {source} {set-slot} MIGRATING {any-member}", HUNT_SHARDS, 0,

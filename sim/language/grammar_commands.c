@@ -193,12 +193,15 @@ const SimRow sim_grammar_commands[] = {
      "them back. With `for` the tool is killed after that time, and the next `warm` of the "
      "fleet resumes. Only the data model knows of these writes; checks of single keys do not",
      "warm kv with 1000 keys at 500/s", 0, NULL},
-    {SIM_COMMAND_MIGRATE, C, "migrate slots <slot:slots> from <who:target> to <whom:target>",
+    {SIM_COMMAND_MIGRATE, C,
+     "migrate slots <slot:slots> from <who:target> to <whom:target> "
+     "[<choice!without migrating>]",
      "An operator's tool moves slots with their keys between the shards in which two nodes "
      "began, step by "
      "step as `orrery rebalance --method keys`. If a step fails, it starts again with that "
      "slot. "
-     "With `for` the tool is killed after that time",
+     "With `for` the tool is killed after that time. `without migrating` leaves out SETSLOT "
+     "MIGRATING at the owner, as some scripts do",
      "migrate slots 0..4095 from n1 to n5", 0, NULL},
 
     {SIM_MODIFIER_FOR, M, "for <for:dist>", "Ends the effect of the command after this time",

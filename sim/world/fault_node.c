@@ -491,7 +491,8 @@ move_slots(SimWorld *world, SimStrike *strike)
                        "there are no two shards to move slots between");
         return;
     }
-    sim_mover_begin(world, strike->span.action, slots->first, slots->last, from, to);
+    sim_mover_begin(world, strike->span.action, slots->first, slots->last, from, to,
+                    sim_sentence_has(strike->command, SIM_PART_CHOICE));
 }
 
 void

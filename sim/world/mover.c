@@ -44,6 +44,7 @@ struct SimMover {
     uint64_t repeats;
     uint32_t disowned; /* times, of this slot */
     bool closing;      /* it has given the slot up */
+    bool omits_migrating;
     bool done;
 };
 
@@ -66,6 +67,23 @@ wake(SimWorld *world, SimMover *mover, OrrTime after_ns)
                    mover->turn);
 }
 
+/* The tool still sends SETSLOT MIGRATING where it needs the answer: to a node that lacks the
+ * slot, and to one that has it open, perhaps for a rollback. */
+static bool
+is_omitted(const SimMover *mover, const OrrBytes *words, size_t count)
+{
+    const SimHost *source = mover->hosts[SIM_SIDE_SOURCE];
+    OrrSlotView view;
+
+    if (!mover->omits_migrating || count < 4 ||
+        !orr_bytes_equal(words[3], orr_bytes_of_string("MIGRATING")) ||
+        !sim_host_runs(source)) {
+        return false;
+    }
+    view = orr_slotmap_get(sim_host_slotmap(source), (uint16_t)mover->slot);
+    return view.state == ORR_SLOT_STABLE && orr_id_equal(&view.shard, &source->view.shard);
+}
+
 static void
 add_command(void *context, SimSide side, const OrrBytes *words, size_t count)
 {
@@ -73,6 +91,10 @@ add_command(void *context, SimSide side, const OrrBytes *words, size_t count)
 
     (void)side;
     mover->due++;
+    if (is_omitted(mover, words, count)) {
+        g_string_append(mover->request, "PING\r\n");
+        return;
+    }
     g_string_append_printf(mover->request, "*%zu\r\n", count);
     for (size_t i = 0; i < count; i++) {
         g_string_append_printf(mover->request, "$%zu\r\n", words[i].size);
@@ -479,7 +501,7 @@ sim_mover_on_event(SimWorld *world, uint32_t index, uint64_t turn)
 
 void
 sim_mover_begin(SimWorld *world, uint32_t action, uint16_t first, uint16_t last,
-                uint32_t from_shard, uint32_t to_shard)
+                uint32_t from_shard, uint32_t to_shard, bool omits_migrating)
 {
     SimMover *mover = g_new0(SimMover, 1);
 
@@ -491,6 +513,7 @@ sim_mover_begin(SimWorld *world, uint32_t action, uint16_t first, uint16_t last,
     mover->from = from_shard;
     mover->holder = from_shard;
     mover->to = to_shard;
+    mover->omits_migrating = omits_migrating;
     mover->assigned_ns = g_new0(OrrTime, mover->last - mover->first + 1);
     mover->request = g_string_new(NULL);
     mover->input = g_string_new(NULL);

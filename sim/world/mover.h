@@ -17,7 +17,7 @@ typedef struct SimMover SimMover;
 
 /* Begins to move slots first to last from one shard to the other, for timeline[action]. */
 void sim_mover_begin(SimWorld *world, uint32_t action, uint16_t first, uint16_t last,
-                     uint32_t from_shard, uint32_t to_shard);
+                     uint32_t from_shard, uint32_t to_shard, bool omits_migrating);
 void sim_mover_free(SimMover *mover);
 /* A node answers a mover. */
 void sim_mover_on_reply(SimWorld *world, uint64_t client, OrrBytes bytes);

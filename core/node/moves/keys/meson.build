@@ -10,11 +10,13 @@ core_sources += files(
   'move_in.c',
   'move_large.c',
   'move_mates.c',
+  'move_migrate.c',
   'move_missed.c',
   'move_offer.c',
   'move_open.c',
   'move_out.c',
   'move_returned.c',
   'move_take.c',
+  'move_unopened.c',
   'move_waits.c',
 )

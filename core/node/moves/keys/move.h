@@ -25,7 +25,9 @@
  *   move.c       steps and messages
  *   move_open.c  the table of open slots
  *   move_mates.c what replicas have of the table and of the keys
+ *   move_migrate.c the keys that MIGRATE names
  *   move_out.c   transfers of a source
+ *   move_unopened.c transfers from a slot that no operator has opened
  *   move_in.c    arrivals at a target
  *   move_cells.c  the name, the version and the delete of a key in one slot
  *   move_hashes.c hashes that have arrived in part
@@ -465,6 +467,15 @@ void orr_out_begin(OrrNode *node, const OrrMigrate *wish, GPtrArray *cells, OrrE
 OrrTransfer *orr_out_transfer_of(const OrrNode *node, const OrrCellName *name);
 
 void orr_move_add_record(OrrTransfer *transfer, const OrrRecord *record);
+
+/* move_unopened.c */
+#define ORR_ERROR_UNOPENED                                                                     \
+    "ERR The slot is not open towards the target. Send CLUSTER SETSLOT MIGRATING first"
+
+/* True while this node owns the transfer's slot, and sends no client to the target. */
+bool orr_unopened_holds(const OrrNode *node, const OrrTransfer *transfer);
+/* Opens that slot towards the target. False: only SETSLOT MIGRATING can do that now. */
+bool orr_unopened_open(OrrNode *node, const OrrTransfer *transfer, OrrEffects *out);
 
 /* move_large.c */
 GPtrArray *orr_loads_new(void);

@@ -186,9 +186,17 @@ send_frame(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     orr_move_send(node, &transfer->to, ORR_MESSAGE_MOVE_CHUNK, &move, out);
 }
 
+/* An owner may get MIGRATE without SETSLOT MIGRATING. It then sends an empty piece, and opens
+ * the slot when the target has accepted that. The keys wait until the slot is open. */
 static void
 pump(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 {
+    if (orr_unopened_holds(node, transfer)) {
+        if (transfer->sent == 0) {
+            send_frame(node, transfer, out);
+        }
+        return;
+    }
     while (transfer->phase == ORR_TRANSFER_SENDING &&
            transfer->sent - transfer->acked < ORR_MOVE_WINDOW) {
         if (transfer->taken == transfer->buffer->len && !transfer->read) {
@@ -399,7 +407,11 @@ orr_out_on_stored(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
     switch ((OrrMoveVerdict)move->verdict) {
     case ORR_MOVE_TAKEN:
         transfer->acked = MAX(transfer->acked, MIN(move->index + 1, transfer->sent));
-        pump(node, transfer, out);
+        if (orr_unopened_holds(node, transfer) && !orr_unopened_open(node, transfer, out)) {
+            give_up(node, transfer, ORR_ERROR_UNOPENED, out);
+        } else {
+            pump(node, transfer, out);
+        }
         break;
     case ORR_MOVE_KEPT:
         if (transfer->phase == ORR_TRANSFER_SENT) {
@@ -522,6 +534,8 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
             give_up(node, transfer, ORR_ERROR_MIGRATE_IO, out);
         } else if (has_new_target(node, transfer)) {
             interrupt(node, transfer, out);
+        } else {
+            pump(node, transfer, out);
         }
         break;
     case ORR_TRANSFER_STORED:
@@ -588,51 +602,6 @@ orr_out_deadline(const OrrNode *node)
 
 /* Beginning */
 
-static bool
-has(const OrrNode *node, uint16_t slot, OrrBytes key)
-{
-    OrrValue value;
-
-    return orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) ==
-           ORR_OK;
-}
-
-uint16_t
-orr_node_migrate_slot(const OrrNode *node, const OrrMigrate *wish)
-{
-    const GArray *open = node->moves->open;
-    /* A server that is no member gets only strings. */
-    bool is_spread =
-        node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD && wish->target != NULL;
-    uint16_t slot = orr_slot_of_key(wish->keys[0]);
-
-    for (guint i = 0; is_spread && i < open->len; i++) {
-        const OrrOpenSlot *one = &g_array_index(open, OrrOpenSlot, i);
-
-        if (!orr_id_equal(&one->peer, &wish->target->shard->id)) {
-            continue;
-        }
-        for (size_t k = 0; k < wish->key_count; k++) {
-            if (has(node, one->slot, wish->keys[k])) {
-                return one->slot;
-            }
-        }
-        /* Clients may have deleted the fields that were to move. The rest of the hash stays. */
-        slot = orr_node_owns(node, slot) ? one->slot : slot;
-    }
-    return slot;
-}
-
-bool
-orr_out_can_take(const OrrNode *node, const OrrMember *target, uint16_t slot, OrrBytes key)
-{
-    OrrValue value;
-
-    return orr_member_can(target, ORR_CAN_READ_EXTRAS) ||
-           orr_keyspace_get(node->keyspace, slot, key, ORR_ANY_TIME, &value) != ORR_OK ||
-           !value.fields_expire;
-}
-
 void
 orr_out_begin(OrrNode *node, const OrrMigrate *wish, GPtrArray *cells, OrrEffects *out)
 {
@@ -645,7 +614,7 @@ orr_out_begin(OrrNode *node, const OrrMigrate *wish, GPtrArray *cells, OrrEffect
     transfer->copy = wish->copy;
     transfer->replace = wish->replace;
     transfer->cells = cells;
-    transfer->buffer = g_byte_array_new();
+    transfer->buffer = g_byte_array_sized_new(1); /* An empty piece needs an address, too. */
     transfer->loads = orr_loads_new();
     transfer->patience_ns = wish->timeout_ns;
     transfer->until = node->now.mono_ns + wish->timeout_ns;
@@ -656,34 +625,6 @@ orr_out_begin(OrrNode *node, const OrrMigrate *wish, GPtrArray *cells, OrrEffect
     } else {
         pump(node, transfer, out);
     }
-}
-
-OrrMigrateStatus
-orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
-{
-    g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
-    uint16_t slot;
-
-    if (node->moves->out->len >= ORR_TRANSFERS_MAX) {
-        return ORR_MIGRATE_BUSY;
-    }
-    slot = orr_node_migrate_slot(node, wish);
-    if (orr_back_is_closing(orr_open_find(node->moves, slot))) {
-        return ORR_MIGRATE_CLOSING;
-    }
-    for (size_t i = 0; i < wish->key_count; i++) {
-        if (!orr_out_can_take(node, wish->target, slot, wish->keys[i])) {
-            return ORR_MIGRATE_OLD;
-        }
-        if (has(node, slot, wish->keys[i])) {
-            g_ptr_array_add(cells, orr_cell_bytes(slot, wish->keys[i]));
-        }
-    }
-    if (cells->len == 0) {
-        return ORR_MIGRATE_NO_KEY;
-    }
-    orr_out_begin(node, wish, g_steal_pointer(&cells), out);
-    return ORR_MIGRATE_BEGUN;
 }
 
 OrrTransfer *

@@ -46,6 +46,45 @@ test_a_slot_moves_with_its_keys(void)
     box_free(box);
 }
 
+/* A source that gets MIGRATE without SETSLOT MIGRATING opens the slot itself, so clients find
+ * and delete the keys that have moved, also after a failover. */
+static void
+test_migrate_opens_the_slot(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 2);
+    T_STR_EQ(setslot(box, TARGET, "IMPORTING", SOURCE), "+OK\r\n");
+    T_STR_EQ(migrate(box, "{b}0"), "+OK\r\n");
+    T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), "-ASK 3300 10.0.0.2:7000\r\n");
+
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "CLUSTER FAILOVER"), "+OK\r\n");
+    box_run(box, 2 * ORR_NS_PER_S);
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "DEL {b}0"), "-ASK 3300 10.0.0.2:7000\r\n");
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
+    box_free(box);
+}
+
+/* MIGRATE to a node that does not import the slot opens nothing. Nor does a key go to one shard
+ * while clients are sent to another. */
+static void
+test_migrate_goes_only_where_clients_follow(void)
+{
+    Box *box = rig();
+    g_autofree char *to_other = migrate_line_to(box, OTHER, 5000, "{b}0");
+
+    set_keys(box, 2);
+    T_TRUE(strstr(migrate(box, "{b}0"), "neither owns nor imports") != NULL);
+    T_STR_EQ(ask(box, SOURCE, "GET {b}none"), "$-1\r\n");
+
+    open_slot(box);
+    T_STR_EQ(setslot(box, OTHER, "IMPORTING", SOURCE), "+OK\r\n");
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, to_other), "-ERR The slot is not open towards"));
+    T_STR_EQ(ask(box, SOURCE, "GET {b}0"), "$6\r\nvalue0\r\n");
+    T_EQ(box_view(box, OTHER).key_count, 0);
+    box_free(box);
+}
+
 /* A replica of the source answers readers as its primary would: with ASK, for keys that have
  * gone. */
 static void
@@ -596,6 +635,8 @@ static const Test tests[] = {
     TEST(test_a_paused_target_takes_no_keys),
     TEST(test_a_replica_that_attaches_late_syncs_the_delete),
     TEST(test_a_slot_moves_with_its_keys),
+    TEST(test_migrate_opens_the_slot),
+    TEST(test_migrate_goes_only_where_clients_follow),
     TEST(test_a_replica_sends_readers_after_keys),
     TEST(test_a_move_waits_for_few_syncs),
     TEST(test_a_move_waits_for_syncs_where_all_writes_do),
