@@ -94,7 +94,7 @@ typedef struct Extras {
     size_t count;
     OrrFact facts[EXTRAS_MAX];
     bool is_to_stranger;
-    bool is_to_old_release; /* The receiver does not read OrrPulse.voters_state. */
+    bool is_to_old_release; /* The receiver may not read OrrPulse.voters_state. */
 } Extras;
 
 /* After the rumours: nodes of the first release read no further. */
@@ -250,7 +250,8 @@ introduce(const OrrDetector *detector, OrrTime now_ns)
 {
     return (Extras){.count = 1,
                     .facts = {orr_member_fact(detector->context->members->self, now_ns)},
-                    .is_to_stranger = true};
+                    .is_to_stranger = true,
+                    .is_to_old_release = true};
 }
 
 void

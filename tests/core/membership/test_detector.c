@@ -249,7 +249,42 @@ test_leases_belong_to_the_election(void)
     net_free(net);
 }
 
+static uint64_t
+digest_in_introduction(Net *net, bool is_welcome)
+{
+    const OrrAddress *to = &seen_by(net, 0, 1)->address;
+    OrrEffects *out = orr_effects_new();
+    OrrMessage message = {.type = ORR_MESSAGE_MEET};
+
+    if (is_welcome) {
+        orr_detector_welcome(net->hosts[0].detector, net->now_ns, to, &message, out);
+    } else {
+        orr_detector_meet(net->hosts[0].detector, net->now_ns, to, out);
+    }
+    T_REQUIRE(orr_bus_decode(orr_effects_get(out, 0).send.frame, &message) == ORR_OK);
+    orr_effects_free(out);
+    return message.pulse.members_digest;
+}
+
+/* A stranger may run an earlier release, which takes an equal list of members for stored. So a
+ * node shows it no such list before its disk has the voters. */
+static void
+test_an_introduction_confirms_only_stored_voters(void)
+{
+    Net *net = net_new(false);
+    OrrMembers *members = net->hosts[0].context.members;
+
+    members->self->capabilities = ORR_CAN_QUIESCE;
+    T_TRUE(digest_in_introduction(net, false) == orr_members_digest(members));
+
+    members->has_unsaved_voters = true;
+    T_TRUE(digest_in_introduction(net, false) != orr_members_digest(members));
+    T_TRUE(digest_in_introduction(net, true) != orr_members_digest(members));
+    net_free(net);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_introduction_confirms_only_stored_voters),
     TEST(test_a_failure_needs_a_majority),
     TEST(test_a_suspicion_comes_and_goes),
     TEST(test_a_dead_process_is_found_early),
