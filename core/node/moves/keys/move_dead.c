@@ -341,15 +341,34 @@ orr_dead_inherit(OrrMoves *moves)
 
 /* Steps */
 
+/* Returns the entry of the slot if it is still open towards that target, and otherwise NULL. */
+static const OrrOpenSlot *
+find_move(const OrrNode *node, const Dead *dead)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, dead->slot);
+
+    return open != NULL && open->state == ORR_OPEN_MIGRATING &&
+                   orr_id_equal(&open->peer, &dead->shard)
+               ? open
+               : NULL;
+}
+
+/* Without the list, a forgotten target that is met again must discard all keys of the slot. So
+ * the list stays until an operator gives these keys up by closing the slot. */
+static bool
+is_given_up(const OrrNode *node, const Dead *dead)
+{
+    return orr_dead_is_forgotten(node, &dead->shard) && find_move(node, dead) == NULL;
+}
+
 /* An open slot that is unchecked asks the same question itself. */
 static void
 ask(OrrNode *node, Dead *dead, const OrrMember *primary, OrrEffects *out)
 {
-    const OrrOpenSlot *open = orr_open_find(node->moves, dead->slot);
+    const OrrOpenSlot *open = find_move(node, dead);
     OrrMove move = {.slot = dead->slot, .flags = dead->all ? ORR_CHECK_ALL : 0u};
 
-    if (dead->all && open != NULL && open->state == ORR_OPEN_MIGRATING && !open->checked &&
-        orr_id_equal(&open->peer, &dead->shard)) {
+    if (dead->all && open != NULL && !open->checked) {
         return;
     }
     dead->number = dead->number != 0 ? dead->number : orr_move_next_number(node);
@@ -379,8 +398,7 @@ orr_dead_settle(OrrNode *node, OrrEffects *out)
             }
         } else if (primary != NULL) {
             ask(node, dead, primary, out);
-        } else if (is_due && orr_node_leads(node) &&
-                   orr_dead_is_forgotten(node, &dead->shard)) {
+        } else if (is_due && orr_node_leads(node) && is_given_up(node, dead)) {
             orr_abandoned_add(moves, dead->slot, &dead->shard)->is_outdated = true;
             dead->cleared = true;
             publish(node, dead, out);
