@@ -105,6 +105,8 @@ void sim_draw_aim_at(SimDraw *self, unsigned shard);
 void sim_draw_choose_replica(SimDraw *self, unsigned shard);
 /* Lets `{loser}` name all nodes of that shard but one. */
 void sim_draw_choose_losers(SimDraw *self, unsigned shard);
+/* Points `{source}` and `{target}` at these shards, and aims at the first. */
+void sim_draw_set_ends(SimDraw *self, unsigned source, unsigned target);
 /* Swaps `{source}` and `{target}`, so that the next move brings the slots back. */
 void sim_draw_swap_ends(SimDraw *self);
 

@@ -81,15 +81,6 @@ sim_draw_stale_disk(Timeline *self)
     draw->settle_ms = MAX(self->last_ms, end_ms) + 2 * draw->timeout_ms;
 }
 
-static void
-set_ends(SimDraw *draw, unsigned source, unsigned target)
-{
-    draw->home = target;
-    draw->away = source;
-    sim_draw_swap_ends(draw);
-    sim_draw_aim_at(draw, source);
-}
-
 /* The source is mostly the shard that has last been given the slot. The target is any other. */
 static void
 choose_next_owner(SimDraw *draw)
@@ -97,8 +88,9 @@ choose_next_owner(SimDraw *draw)
     unsigned count = draw->cluster->shard_count;
     unsigned source = draw->home;
 
-    set_ends(draw, source,
-             (source + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) % count);
+    sim_draw_set_ends(draw, source,
+                      (source + 1 + sim_templates_below(&draw->templates, MAX(count, 2) - 1)) %
+                          count);
 }
 
 /* The owner of only the busy slots loses all of them, and one may then move to a third shard.
@@ -116,13 +108,13 @@ draw_full_seizure(Timeline *self, unsigned first_owner, unsigned taker, unsigned
         SimHuntRow rows[2] = {sim_hunt_seizures[0]};
 
         rows[0].text = text;
-        set_ends(draw, first_owner, taker);
+        sim_draw_set_ends(draw, first_owner, taker);
         sim_draw_from(self, rows, "{member}", at_ms, 0);
     }
     if (third == first_owner || third == taker) {
         return taker;
     }
-    set_ends(draw, taker, third);
+    sim_draw_set_ends(draw, taker, third);
     sim_draw_from(self, sim_hunt_returns, "{member}", (at_ms + until_ms) / 2, 0);
     return third;
 }
@@ -138,7 +130,7 @@ draw_return(Timeline *self, unsigned first_owner, unsigned taker, unsigned back_
     for (unsigned i = sim_templates_number(templates, "{3|5|8}"); i > 0; i--) {
         unsigned kind = sim_templates_below(templates, 10);
 
-        set_ends(draw, taker, first_owner); /* Each drawn move may swap them. */
+        sim_draw_set_ends(draw, taker, first_owner); /* Each drawn move may swap them. */
         sim_draw_aim_at(draw, sim_templates_chance(templates, at_ms < back_ms ? 70 : 20)
                                   ? draw->home
                                   : draw->away);
@@ -173,13 +165,13 @@ draw_late_verdict(Timeline *self)
     unsigned owner = draw->home;
     unsigned other = draw->away;
 
-    set_ends(draw, owner, other);
+    sim_draw_set_ends(draw, owner, other);
     sim_draw_narrow_operations(self);
     sim_draw_from(self, sim_hunt_detours, "{source}", cut_ms, healed_ms - cut_ms);
     if (sim_templates_chance(templates, 60)) {
         if (sim_templates_chance(templates, 70)) {
             sim_draw_from(self, sim_hunt_offers, "{source}", cut_ms - FIRST_MS, 0);
-            set_ends(draw, owner, other);
+            sim_draw_set_ends(draw, owner, other);
         }
         sim_draw_from(self, sim_hunt_gifts, "{source}", change_ms, 0);
     }
@@ -188,13 +180,13 @@ draw_late_verdict(Timeline *self)
     } else {
         sim_draw_operations(self, "{1|2}", change_ms, end_ms - change_ms);
     }
-    set_ends(draw, owner, other); /* Each drawn move may swap them. */
+    sim_draw_set_ends(draw, owner, other); /* Each drawn move may swap them. */
     sim_draw_from(self, sim_hunt_jams, "{source}", jam_ms, end_ms - jam_ms);
     for (unsigned i = sim_templates_number(templates, "{0|1|2|4}"); i > 0; i--) {
         unsigned at_ms = end_ms - sim_draw_span_ms(draw, end_ms - jam_ms);
         unsigned kind = sim_templates_below(templates, 10);
 
-        set_ends(draw, owner, other);
+        sim_draw_set_ends(draw, owner, other);
         if (kind < 2) {
             sim_draw_operations(self, "1", at_ms, draw->timeout_ms);
         } else {
@@ -280,7 +272,7 @@ draw_missed_outcome(Timeline *self)
     unsigned stale = is_target_away ? draw->away : draw->home;
     unsigned owner = is_target_away ? draw->home : draw->away;
 
-    set_ends(draw, draw->home, draw->away);
+    sim_draw_set_ends(draw, draw->home, draw->away);
     sim_draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
     sim_draw_aim_at(draw, stale);
     sim_draw_from(self, sim_hunt_absences, "{{replica}|{replica}|{member}|shard {shard}}",
@@ -288,7 +280,7 @@ draw_missed_outcome(Timeline *self)
     sim_draw_command(self, HUNT_DEPOSITION, "{primary}",
                      back_ms - sim_draw_between_ms(draw, 0, 100), lasts_ms, NULL);
     for (unsigned i = sim_templates_number(templates, "{1|2|4}"); i > 0; i--) {
-        set_ends(draw, owner, stale);
+        sim_draw_set_ends(draw, owner, stale);
         sim_draw_from(self, sim_hunt_empty_returns, "{member}",
                       move_ms + sim_templates_below(templates, lasts_ms), 0);
     }
@@ -313,7 +305,7 @@ draw_early_return(Timeline *self)
     bool is_whole_shard = sim_templates_chance(templates, 75);
     const char *victims = is_whole_shard ? "shard {shard}" : "{source}";
 
-    set_ends(draw, draw->home, draw->away);
+    sim_draw_set_ends(draw, draw->home, draw->away);
     sim_draw_from(self, sim_hunt_outages, victims, away_ms, back_ms - away_ms);
     sim_draw_from(self, sim_hunt_slow_successors, is_whole_shard ? "{target}" : "{replica}",
                   slow_ms, sim_draw_between_ms(draw, 10, 70));
@@ -340,7 +332,7 @@ draw_side_change(Timeline *self)
     unsigned cut_ms = 3 * FIRST_MS;
     unsigned change_ms = cut_ms + sim_draw_between_ms(draw, 80, 400);
 
-    set_ends(draw, draw->home, draw->away);
+    sim_draw_set_ends(draw, draw->home, draw->away);
     sim_draw_from(self, sim_hunt_isolations, "{source}", cut_ms, change_ms - cut_ms);
     sim_draw_from(self, sim_hunt_side_changes, "{{target}|{target}|{any-member}}", change_ms,
                   4 * draw->timeout_ms);
@@ -362,11 +354,11 @@ draw_forgotten_move(Timeline *self)
     unsigned source = draw->home;
     unsigned target = draw->away;
 
-    set_ends(draw, source, target);
+    sim_draw_set_ends(draw, source, target);
     sim_draw_from(self, sim_hunt_isolations, "shard {shard} except {source}", cut_ms,
                   change_ms - cut_ms);
     sim_draw_from(self, sim_hunt_range_moves, "{member}", move_ms, 0);
-    set_ends(draw, source, target);
+    sim_draw_set_ends(draw, source, target);
     sim_draw_from(self, sim_hunt_cut_ends, "{member}", change_ms, 5 * draw->timeout_ms);
     draw->settle_ms = change_ms + 6 * draw->timeout_ms;
 }
@@ -389,7 +381,7 @@ draw_forgotten_owner(Timeline *self)
     unsigned taker = draw->away;
     const char *name = draw->cluster->nodes[draw->cluster->shards[owner].primary].name;
 
-    set_ends(draw, owner, taker);
+    sim_draw_set_ends(draw, owner, taker);
     sim_draw_from(self, sim_hunt_partial_cuts, name, cut_ms, end_ms - cut_ms);
     if (sim_templates_chance(templates, 80)) {
         sim_draw_from(self, sim_hunt_isolations,
@@ -400,87 +392,12 @@ draw_forgotten_owner(Timeline *self)
     sim_draw_from(self, sim_hunt_owner_bans, name, at_ms, 0);
     for (unsigned i = sim_templates_number(templates, "{2|4|6|9}"); i > 0; i--) {
         at_ms += sim_draw_between_ms(draw, 0, 20);
-        set_ends(draw, owner, taker);
+        sim_draw_set_ends(draw, owner, taker);
         sim_draw_from(
             self, sim_templates_chance(templates, 35) ? sim_hunt_seizures : sim_hunt_after_bans,
             name, at_ms, 0);
     }
     draw->settle_ms = end_ms + 2 * draw->timeout_ms;
-}
-
-static void
-aim_at_slot(SimDraw *draw, unsigned slot)
-{
-    g_autofree char *number = g_strdup_printf("%u", slot);
-
-    sim_templates_set(&draw->templates, "one-slot", number);
-    sim_templates_set(&draw->templates, "set-slot", "CLUSTER SETSLOT {one-slot}");
-}
-
-/* The operators give most busy slots of the absent shard to one shard, and seldom one to
- * another. The result is the time of their last command. */
-static unsigned
-draw_seizures(Timeline *self, unsigned absent, unsigned present, unsigned at_ms)
-{
-    SimDraw *draw = self->draw;
-    SimTemplates *templates = &draw->templates;
-    unsigned count = draw->cluster->shard_count;
-    unsigned third = (absent + 1 + sim_templates_below(templates, MAX(count, 2) - 1)) % count;
-    unsigned taker = sim_templates_chance(templates, 70) ? present : third;
-    unsigned percent = sim_templates_number(templates, "{100|100|50}");
-    unsigned gap_ms = sim_templates_number(templates, "{0|20|400}");
-
-    for (unsigned slot = draw->busy.first; slot <= draw->busy.last; slot++) {
-        if (sim_templates_chance(templates, percent)) {
-            aim_at_slot(draw, slot);
-            set_ends(draw, absent, sim_templates_chance(templates, 92) ? taker : third);
-            sim_draw_from(self, sim_hunt_seizures, "{member}", at_ms, 0);
-            at_ms += sim_templates_below(templates, gap_ms + 1);
-        }
-    }
-    return at_ms;
-}
-
-/* In these runs the operators take slots from one end of an unfinished move of ranges:
- *
- *     ^ the busy slots begin to move
- *       |------ from one of its phases on, one end is away ------|
- *                   ^ ^ ^ the other end or a third shard takes the slots
- *           ^               ^                                     ^  ^ nodes of both ends fail
- */
-static void
-draw_interrupted_move(Timeline *self)
-{
-    SimDraw *draw = self->draw;
-    SimTemplates *templates = &draw->templates;
-    g_autoptr(GPtrArray) absences = sim_draw_rows_of(sim_hunt_absences);
-    g_autofree char *trigger = sim_templates_expand(
-        templates, "when move reaches {starting|copying|following|paused|paused|paused|"
-                   "handing-over|handing-over|cleaning} {|||{delay}}");
-    unsigned ends[2] = {draw->home, draw->away};
-    unsigned absent = sim_templates_chance(templates, 35);
-    unsigned move_ms = 3 * FIRST_MS;
-    unsigned lasts_ms = sim_draw_between_ms(draw, 250, 900);
-    unsigned taken_ms = move_ms + sim_draw_between_ms(draw, 100, 300);
-    unsigned moments[] = {move_ms, taken_ms, move_ms + lasts_ms, move_ms + lasts_ms};
-
-    set_ends(draw, ends[0], ends[1]);
-    sim_draw_from(self, sim_hunt_busy_moves, "{member}", move_ms, 0);
-    sim_draw_aim_at(draw, ends[absent]);
-    sim_draw_among(self, absences, "shard {shard}", move_ms, lasts_ms, trigger);
-    moments[1] = draw_seizures(self, ends[absent], ends[!absent], taken_ms);
-    for (unsigned i = sim_templates_number(templates, "{0|1|1|2|4}"); i > 0; i--) {
-        unsigned end = sim_templates_below(templates, 2);
-        unsigned at_ms = moments[sim_templates_below(templates, G_N_ELEMENTS(moments))] +
-                         sim_draw_span_ms(draw, 2 * draw->timeout_ms);
-
-        set_ends(draw, ends[end], ends[!end]);
-        sim_draw_from(
-            self,
-            sim_templates_chance(templates, 30) ? sim_hunt_absences : sim_hunt_owner_changes,
-            "{{primary}|{member}|shard {shard}}", at_ms, sim_draw_between_ms(draw, 10, 400));
-    }
-    draw->settle_ms = MAX(self->last_ms, move_ms + lasts_ms) + 3 * draw->timeout_ms;
 }
 
 /* The choices have streams of their own, so that they shift no draw of the other runs. */
@@ -492,7 +409,7 @@ sim_draw_reassignments(Timeline *self)
     OrrRng moves = orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("moves"));
 
     if (orr_rng_below(&moves, 4) == 0) {
-        draw_interrupted_move(self);
+        sim_draw_interrupted_move(self);
     } else if ((draw->traits & HUNT_RAFT) != 0 && orr_rng_below(&rng, 5) < 2) {
         draw_late_verdict(self);
     } else if (orr_rng_below(&rng, 4) == 0) {

@@ -306,6 +306,15 @@ sim_draw_choose_losers(SimDraw *self, unsigned shard)
 }
 
 void
+sim_draw_set_ends(SimDraw *self, unsigned source, unsigned target)
+{
+    self->home = source;
+    self->away = target;
+    name_ends(self);
+    sim_draw_aim_at(self, source);
+}
+
+void
 sim_draw_swap_ends(SimDraw *self)
 {
     unsigned target = self->home;

@@ -77,6 +77,9 @@ bool sim_draw_wipes(Timeline *self);
 /* draw_founding.c */
 void sim_draw_founding(Timeline *self);
 
+/* draw_interrupted_move.c */
+void sim_draw_interrupted_move(Timeline *self);
+
 /* draw_long_absence.c: the cluster must have a replica. */
 void sim_draw_long_absence(Timeline *self);
 

@@ -133,7 +133,8 @@ typedef struct SimHuntFeature {
 #define ADD_SLOT "admin primaries CLUSTER ADDSLOTS {one-slot}"
 
 extern const SimHuntFeature sim_hunt_features[];
-/* These tables belong to no feature, and only draw_outdated.c draws from them. */
+/* These tables belong to no feature, and only runs of `--stale-disk` and `--reassign` use them.
+ */
 extern const SimHuntRow sim_hunt_disk_lags[];
 extern const SimHuntRow sim_hunt_unstored_changes[];
 extern const SimHuntRow sim_hunt_later_changes[];
@@ -145,7 +146,6 @@ extern const SimHuntRow sim_hunt_returns[];
 extern const SimHuntRow sim_hunt_owner_changes[];
 extern const SimHuntRow sim_hunt_detours[];
 extern const SimHuntRow sim_hunt_range_moves[];
-extern const SimHuntRow sim_hunt_busy_moves[];
 extern const SimHuntRow sim_hunt_empty_returns[];
 extern const SimHuntRow sim_hunt_outages[];
 extern const SimHuntRow sim_hunt_slow_successors[];

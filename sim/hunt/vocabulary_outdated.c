@@ -103,14 +103,6 @@ const SimHuntRow sim_hunt_range_moves[] = {
     {0},
 };
 
-const SimHuntRow sim_hunt_busy_moves[] = {
-    {2, "admin {source} CLUSTER MIGRATESLOTS SLOTSRANGE {busy-range} NODE {target}",
-     HUNT_SHARDS, 0, HUNT_PLANS, NULL},
-    {1, "rebalance slots {busy-slots} to {target} strategy immediate", HUNT_SHARDS, 0,
-     HUNT_PLANS, "rebalance change strategy immediate"},
-    {0},
-};
-
 /* A busy slot is empty only for a moment, and only an empty slot can be given away. */
 const SimHuntRow sim_hunt_empty_returns[] = {
     {3, EMPTY_SLOT "admin {{source}|{source}|{target}|primaries} {set-slot} NODE {target}",

@@ -68,7 +68,8 @@ wake(SimWorld *world, SimMover *mover, OrrTime after_ns)
 }
 
 /* The tool still sends SETSLOT MIGRATING where it needs the answer: to a node that lacks the
- * slot, and to one that has it open, perhaps for a rollback. */
+ * slot, and to one that has it open, perhaps for a rollback. MIGRATE finds the fields of a
+ * spread hash only in an open slot. */
 static bool
 is_omitted(const SimMover *mover, const OrrBytes *words, size_t count)
 {
@@ -81,7 +82,8 @@ is_omitted(const SimMover *mover, const OrrBytes *words, size_t count)
         return false;
     }
     view = orr_slotmap_get(sim_host_slotmap(source), (uint16_t)mover->slot);
-    return view.state == ORR_SLOT_STABLE && orr_id_equal(&view.shard, &source->view.shard);
+    return source->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_KEY &&
+           view.state == ORR_SLOT_STABLE && orr_id_equal(&view.shard, &source->view.shard);
 }
 
 static void
