@@ -156,6 +156,7 @@ core_tests = {
   'node/clients': [
     'sessions',
     'transactions',
+    'rewrites',
     'forward',
     'forward_copy',
     'forward_expiry',

@@ -225,7 +225,8 @@ static bool
 must_end_turn(const OrrNode *node)
 {
     return orr_reply_left(node->reply) >= ORR_CLIENT_ANSWER_MAX ||
-           node->clients.changes >= ORR_CLIENT_CHANGES_MAX;
+           node->clients.changes >= ORR_CLIENT_CHANGES_MAX ||
+           orr_log_pending(node->data.log) >= node->clients.turn_log_size;
 }
 
 /* Runs the commands of node->clients.pipeline up to one that waits; returns the bytes they
@@ -435,6 +436,7 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
     }
     node->clients.running = client;
     node->clients.changes = 0;
+    node->clients.turn_log_size = orr_log_pending(node->data.log) + ORR_CLIENT_WRITE_MAX;
     orr_meter_begin(node->meter);
     used = run_commands(node, client, bytes, &status);
     orr_meter_end(node->meter);

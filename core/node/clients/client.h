@@ -15,6 +15,8 @@
 
 #define ORR_CLIENT_ANSWER_MAX (256u << 10) /* bytes, after which the next command waits */
 #define ORR_CLIENT_RUN_MAX (256u << 10)    /* the same for bytes of commands that ran */
+/* The same limit holds for bytes of the log. A short command may write a large string anew. */
+#define ORR_CLIENT_WRITE_MAX (2u << 20)
 /* A client's turn also ends after this many commands that change the cluster. Each one stores
  * the node's slots, so thousands in one step would keep the node from its heartbeats. */
 #define ORR_CLIENT_CHANGES_MAX 64u

@@ -111,7 +111,8 @@ static bool
 may_write_several(const OrrCommand *command)
 {
     return (command->flags & ORR_COMMAND_WRITE) != 0 &&
-           (command->last_key != 1 || command->field_step > 0);
+           (command->last_key != 1 || command->field_step > 0 ||
+            command->group == ORR_GROUP_BITMAP);
 }
 
 static void

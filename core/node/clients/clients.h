@@ -38,6 +38,7 @@ typedef struct OrrClients {
     OrrPipeline *pipeline;     /* of the client whose commands are being run */
     struct OrrClient *running; /* whose commands run just now, or NULL */
     uint32_t changes; /* It has given this many commands that change the cluster in its turn. */
+    size_t turn_log_size;     /* Its turn ends when this many bytes wait for the log. */
     GPtrArray *watchers;      /* of OrrClient that watch keys, in any order */
     GPtrArray *exports;       /* of OrrExport */
     GPtrArray *monitors;      /* of OrrClient, in order of saying MONITOR */

@@ -50,6 +50,9 @@ void orr_scratch_add_zeros(OrrCommandContext *context, size_t count);
 OrrBytes orr_scratch_take(OrrCommandContext *context, size_t begin, uint8_t **writable);
 void orr_scratch_end(OrrCommandContext *context, size_t begin);
 
+#define ORR_BIT_FIELD_RECORD_SIZE                                                              \
+    80u /* bytes of a record of one field of BITFIELD, less its key */
+
 /* Write one record each. */
 void orr_emit_string(OrrCommandContext *context, OrrBytes key, OrrBytes value,
                      int64_t expire_ms);

@@ -7,13 +7,16 @@
 #include "node/clients/transaction_size.h"
 #include "node/data/copies.h"
 
+#define CHECKED_FIELDS_MAX 1024u /* EXEC searches no larger hash for an expired field. */
+
 typedef struct OrrWatched {
     uint16_t slot;
     uint32_t openings; /* of the slot then */
     uint64_t slot_version;
     OrrVersion version; /* of the key then; 0: it was not there */
-    uint64_t hash;      /* of the key */
-    OrrBytes key;       /* its bytes follow */
+    int64_t since_ms;
+    uint64_t hash; /* of the key */
+    OrrBytes key;  /* its bytes follow */
 } OrrWatched;
 
 static guint
@@ -266,6 +269,7 @@ watch(OrrCommandContext *context, OrrTransaction *transaction, OrrBytes key)
     watched->version = version_now(context, watched->slot, key);
     watched->openings = node->transit.openings[watched->slot % ORR_OPENING_GROUPS];
     watched->slot_version = orr_slotmap_get(node->context.slotmap, watched->slot).version;
+    watched->since_ms = context->wall_ms;
     watched->hash = orr_xxh3(key, 0);
     if (key.size > 0) {
         memcpy(room, key.data, key.size);
@@ -348,6 +352,39 @@ may_have_been_elsewhere(const OrrNode *node, const OrrWatched *watched)
             (node->transit.of_slot(node, slot) & ORR_TRANSIT_LEAVES) != 0);
 }
 
+typedef struct ExpirySearch {
+    int64_t after_ms;
+    int64_t until_ms;
+    bool is_found;
+} ExpirySearch;
+
+static bool
+find_expired(const OrrValue *field, void *context)
+{
+    ExpirySearch *search = context;
+
+    search->is_found |= field->field_expire_ms != ORR_EXPIRE_NEVER &&
+                        field->field_expire_ms > search->after_ms &&
+                        field->field_expire_ms <= search->until_ms;
+    return true;
+}
+
+/* Readers miss an expired field at once, but its delete touches the hash only later. */
+static bool
+has_lost_field(const OrrCommandContext *context, const OrrWatched *watched)
+{
+    ExpirySearch search = {watched->since_ms, context->wall_ms, false};
+    OrrValue hash;
+
+    if (orr_keyspace_get(context->keyspace, watched->slot, watched->key, context->wall_ms,
+                         &hash) == ORR_OK &&
+        hash.fields_expire && hash.field_count <= CHECKED_FIELDS_MAX) {
+        (void)orr_keyspace_scan_fields(context->keyspace, watched->slot, watched->key, 0,
+                                       SIZE_MAX, find_expired, &search);
+    }
+    return search.is_found;
+}
+
 static bool
 was_touched(OrrCommandContext *context, const OrrTransaction *transaction)
 {
@@ -362,6 +399,7 @@ was_touched(OrrCommandContext *context, const OrrTransaction *transaction)
         const OrrWatched *watched = key;
 
         if (version_now(context, watched->slot, watched->key) != watched->version ||
+            has_lost_field(context, watched) ||
             may_have_been_elsewhere(orr_command_node(context), watched)) {
             return true;
         }
@@ -393,11 +431,7 @@ run_discard(OrrCommandContext *context)
     orr_reply_ok(context->reply);
 }
 
-static_assert(ORR_PART_SIZE_MAX == 3u << 20 && ORR_TRANSACTION_SIZE_MAX == 1u << 30,
-              "what clients are told");
-
-#define TOO_MUCH                                                                               \
-    "a transaction writes at most 3 MiB in small values, so that nobody sees half of it; "
+static_assert(ORR_TRANSACTION_SIZE_MAX == 1u << 30, "what clients are told");
 
 /* These commands read no data and take no arguments, so they can wait until the host has
  * applied a CONFIG SET before them. */
@@ -532,6 +566,7 @@ run_exec(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
     OrrTransaction *transaction = client->transaction;
+    const char *error;
 
     if (!orr_transaction_is_open(client)) {
         orr_reply_error(context->reply, "ERR EXEC without MULTI");
@@ -542,9 +577,8 @@ run_exec(OrrCommandContext *context)
                         "EXECABORT Transaction discarded because of previous errors.");
     } else if (was_touched(context, transaction)) {
         orr_reply_null_array(context->reply);
-    } else if (!orr_transaction_fits(node, client)) {
-        orr_reply_error(context->reply,
-                        "EXECABORT Transaction discarded: " TOO_MUCH "make it two");
+    } else if ((error = orr_transaction_size_error(node, client)) != NULL) {
+        orr_reply_error(context->reply, error);
     } else if (orr_hashes_are_spread(context) &&
                changes_spread_hash(context, transaction->queue)) {
         orr_reply_error(context->reply,

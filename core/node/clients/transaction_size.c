@@ -5,6 +5,16 @@
 
 #define RECORD_SIZE 45u  /* bytes of a record besides key, field and value: record.h */
 #define NUMBERS_SIZE 24u /* of a value that went ahead in pieces, and of an offset */
+#define REWRITTEN_MAX (256u << 20) /* The node needs three times as much memory for them. */
+#define ERROR_TOO_MUCH                                                                         \
+    "EXECABORT Transaction discarded: a transaction writes at most 3 MiB in small values, so " \
+    "that nobody sees half of it; make it two"
+#define ERROR_REWRITES                                                                         \
+    "EXECABORT Transaction discarded: under lww each change of a string writes all of it, "    \
+    "and a "                                                                                   \
+    "transaction writes at most 256 MiB; make it two, or set many bits with one BITFIELD"
+
+static_assert(ORR_PART_SIZE_MAX == 3u << 20, "what clients are told");
 
 /* What a key will hold, at most. */
 typedef struct Held {
@@ -20,7 +30,8 @@ typedef struct Sizing {
     GHashTable
         *held;   /* of keys that were written: GBytes -> Held; NULL: nothing builds on data */
     size_t size; /* bytes of records so far */
-    bool copies; /* a command copies a key: only that needs the size of a whole hash */
+    size_t rewritten; /* Under lww the commands write strings of this many bytes anew. */
+    bool copies;      /* a command copies a key: only that needs the size of a whole hash */
 } Sizing;
 
 typedef enum Way {
@@ -104,6 +115,14 @@ hold(Sizing *sizing, OrrBytes key, Held held)
 
     *kept = held;
     g_hash_table_replace(sizing->held, g_bytes_new(key.data, key.size), kept);
+}
+
+/* The command makes the key's new content of data that exists already. */
+static void
+hold_result(Sizing *sizing, OrrBytes key, Held held)
+{
+    sizing->rewritten += held.string && sizing->context->merges ? held.content : 0;
+    hold(sizing, key, held);
 }
 
 /* Bytes of the records that state all of it under this name. */
@@ -249,6 +268,9 @@ add_part(Sizing *sizing, const OrrQueued *queued)
     for (size_t i = 2; i < queued->arg_count; i++) {
         part += in_record(sizing, queued->args[i].size);
     }
+    if (span > piece_size) { /* BITFIELD may write its fields, of three words or more, apart. */
+        part += MIN(span, (queued->arg_count / 3 + 1) * (ORR_BIT_FIELD_RECORD_SIZE + key.size));
+    }
     if (end <= ORR_VALUE_SIZE_MAX) { /* otherwise it is an error */
         held.content = MAX(held.content, end);
     }
@@ -261,7 +283,7 @@ add_part(Sizing *sizing, const OrrQueued *queued)
     } else {
         sizing->size += held.content;
     }
-    hold(sizing, key, held);
+    hold_result(sizing, key, held);
 }
 
 /* A sum has a digit more than its longer part, but for exponents. */
@@ -293,7 +315,7 @@ add_copy(Sizing *sizing, const OrrQueued *queued)
     Held held = look_up(sizing, from);
 
     sizing->size += whole(sizing, to, held) + 2 * RECORD_SIZE + from.size + to.size;
-    hold(sizing, to, held);
+    hold_result(sizing, to, held);
 }
 
 static void
@@ -338,7 +360,7 @@ add_bitop(Sizing *sizing, const OrrQueued *queued)
         result.content = MAX(result.content, look_up(sizing, queued->args[i]).content);
     }
     sizing->size += whole(sizing, queued->args[2], result);
-    hold(sizing, queued->args[2], result);
+    hold_result(sizing, queued->args[2], result);
 }
 
 static void
@@ -407,15 +429,15 @@ is_small(const OrrTransaction *transaction)
     return !transaction->builds_on_data && size <= ORR_GROUP_SIZE_MAX;
 }
 
-bool
-orr_transaction_fits(OrrNode *node, OrrClient *client)
+const char *
+orr_transaction_size_error(OrrNode *node, OrrClient *client)
 {
     const OrrTransaction *transaction = client->transaction;
     OrrCommandContext context = orr_client_context(node, client, NULL, NULL, 0);
     Sizing sizing = {.node = node, .context = &context};
 
     if ((transaction->flags & ORR_COMMAND_WRITE) == 0 || is_small(transaction)) {
-        return true;
+        return NULL;
     }
     if (transaction->builds_on_data) {
         sizing.held = g_hash_table_new_full(g_bytes_hash, g_bytes_equal,
@@ -437,5 +459,7 @@ orr_transaction_fits(OrrNode *node, OrrClient *client)
         }
     }
     g_clear_pointer(&sizing.held, g_hash_table_unref);
-    return sizing.size <= ORR_GROUP_SIZE_MAX;
+    return sizing.size > ORR_GROUP_SIZE_MAX   ? ERROR_TOO_MUCH
+           : sizing.rewritten > REWRITTEN_MAX ? ERROR_REWRITES
+                                              : NULL;
 }

@@ -12,7 +12,7 @@
 
 /* True if what a command writes depends on more than its words. */
 bool orr_command_builds_on_data(const OrrCommand *command);
-/* True if all that is queued fits one group of records. */
-bool orr_transaction_fits(OrrNode *node, OrrClient *client);
+/* Returns NULL if all that is queued fits one group of records, and otherwise EXEC's error. */
+const char *orr_transaction_size_error(OrrNode *node, OrrClient *client);
 
 #endif

@@ -248,6 +248,37 @@ span_of(const GArray *fields)
     return span;
 }
 
+static void
+change_field(OrrCommandContext *context, Field field)
+{
+    OrrBytes key = context->args[1];
+    size_t first = (size_t)field.offset / 8;
+    uint8_t bytes[sizeof(uint64_t) + 1] = {0};
+    OrrBytes part = orr_bytes(bytes, (size_t)(field.offset % 8 + field.bits + 7) / 8);
+    OrrValue old;
+
+    (void)orr_keyspace_get(context->keyspace, orr_key_slot(context, key), key, ORR_ANY_TIME,
+                           &old);
+    if (old.value.size > first) {
+        memcpy(bytes, old.value.data + first, MIN(old.value.size - first, part.size));
+    }
+    field.offset %= 8;
+    if (run_field(context->reply, &field, part, bytes)) {
+        (void)orr_emit_part(context, key, &old, true, first, part);
+    }
+}
+
+/* True if a record for each field takes fewer bytes than one for all. Under lww each record
+ * would write the whole string. */
+static bool
+are_far_apart(const OrrCommandContext *context, const GArray *fields, Span span)
+{
+    return !context->merges &&
+           span.size - span.first >
+               MAX(orr_keyspace_piece_size(context->keyspace),
+                   (fields->len + 1) * (ORR_BIT_FIELD_RECORD_SIZE + context->args[1].size));
+}
+
 /* Only what fields touch is copied, however long the string is. It grows to `span.size` bytes
  * even where nothing was set in the end; if it does not, and all was as it is to be, nothing is
  * written, and nobody who watches the key is disturbed. */
@@ -261,6 +292,17 @@ change(OrrCommandContext *context, const GArray *fields, Span span)
     bool changed = old.value.size < span.size;
 
     if (status == ORR_REFUSED || !orr_sizes_fit(context, key, 0, span.size)) {
+        return;
+    }
+    if (are_far_apart(context, fields, span)) {
+        if (changed) {
+            (void)orr_emit_part(context, key, &old, status == ORR_OK, span.size - 1,
+                                orr_bytes("", 1));
+        }
+        orr_reply_array(context->reply, fields->len);
+        for (guint i = 0; i < fields->len; i++) {
+            change_field(context, g_array_index(fields, Field, i));
+        }
         return;
     }
     bytes = g_malloc0(span.end - span.first);

@@ -658,7 +658,29 @@ test_names_and_spans_count_for_the_size(void)
     box_free(box);
 }
 
+/* A field that expires after WATCH aborts the transaction, even before it is deleted. */
+static void
+test_an_expired_field_touches_its_hash(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_ready(1, 0, &settings);
+    const char *commit = "multi\r\nhget h lock\r\nexec";
+
+    (void)say(box, 0, FIRST, "hset h other 1\r\nhsetex h px 3 fields 1 lock me\r\nwatch h");
+    box_run(box, ORR_NS_PER_MS);
+    T_STR_EQ(say(box, 0, FIRST, commit), "+OK\r\n+QUEUED\r\n*1\r\n$2\r\nme\r\n");
+
+    (void)say(box, 0, FIRST, "watch h");
+    box_run(box, 3 * ORR_NS_PER_MS);
+    T_STR_EQ(say(box, 0, FIRST, commit), "+OK\r\n+QUEUED\r\n*-1\r\n");
+
+    (void)say(box, 0, FIRST, "watch h");
+    T_STR_EQ(say(box, 0, FIRST, commit), "+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_expired_field_touches_its_hash),
     TEST(test_names_and_spans_count_for_the_size),
     TEST(test_noloop_hides_no_eviction),
     TEST(test_a_full_copy_touches_watched_keys),
