@@ -542,6 +542,8 @@ void orr_back_list_loss(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
  * compare them before it tells the owner anything. True if this call opens the slot for that.
  */
 bool orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot);
+/* Lists and deletes the keys that a move has brought to this slot, and closes it. */
+void orr_back_give_up(OrrNode *node, uint16_t slot, OrrEffects *out);
 /* Carries out ORR_CHECK_DISCARD. True when no disk or replica has the keys any more. */
 bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out);
 /* `is_owned`: the peer has answered that it owns the slot. */

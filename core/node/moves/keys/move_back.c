@@ -155,7 +155,7 @@ orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot)
 {
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
     bool is_hidden = open == NULL ? orr_slot_set_has(&node->moves->called_off, slot)
-                                  : open->state == ORR_OPEN_IMPORTING &&
+                                  : open->state != ORR_OPEN_MIGRATING &&
                                         !orr_id_equal(&open->peer, &peer->shard->id);
 
     if (!is_hidden || !orr_node_leads(node) ||
@@ -227,6 +227,20 @@ orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out)
     }
 }
 
+void
+orr_back_give_up(OrrNode *node, uint16_t slot, OrrEffects *out)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    orr_replication_lose_keys(node->replication, &(OrrSlotRange){slot, slot}, 0, out);
+    drop_cells(node, slot, out);
+    orr_slot_set_put(&node->moves->called_off, slot, false);
+    orr_open_changed(node, out);
+    if (open != NULL) {
+        (void)propose(node, ORR_MAP_MOVE_ABORT, slot, open->peer, ORR_NO_MAP_RECEIPT);
+    }
+}
+
 bool
 orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out)
 {
@@ -236,13 +250,7 @@ orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects
                                      : orr_slot_set_has(&node->moves->called_off, slot);
 
     if (has_old_keys && !orr_node_owns(node, slot)) {
-        orr_replication_lose_keys(node->replication, &(OrrSlotRange){slot, slot}, 0, out);
-        drop_cells(node, slot, out);
-        orr_slot_set_put(&node->moves->called_off, slot, false);
-        orr_open_changed(node, out);
-        if (open != NULL) {
-            (void)propose(node, ORR_MAP_MOVE_ABORT, slot, open->peer, ORR_NO_MAP_RECEIPT);
-        }
+        orr_back_give_up(node, slot, out);
     }
     return orr_in_is_clean(node, out);
 }

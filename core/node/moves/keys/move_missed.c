@@ -11,6 +11,9 @@
  * leaves before the shards have answered and have compared their keys: the next owner would not
  * know which keys were deleted.
  *
+ * No keys can come back to a shard that runs lww. If an operator gives it a slot, its question
+ * has ORR_CHECK_DISCARD, and the other shard lists and drops the keys.
+ *
  * After a fault, commands for keys that the owner lacks wait for the shards that are alive, for
  * half as long as a command may wait. Later the owner answers without the keys of a silent
  * shard.
@@ -209,7 +212,7 @@ orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell)
 /* The other shards */
 
 static bool
-holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
+holds_moved_keys(const OrrNode *node, uint16_t slot)
 {
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
@@ -217,8 +220,7 @@ holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
         return orr_slot_set_has(&node->moves->called_off, slot) &&
                !orr_node_has_left_over(node, slot);
     }
-    return open->state == ORR_OPEN_IMPORTING ||
-           (open->state == ORR_OPEN_TAKING && orr_id_equal(&open->peer, owner));
+    return open->state != ORR_OPEN_MIGRATING;
 }
 
 static bool
@@ -257,6 +259,7 @@ orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *ques
 {
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove answer = {.number = question->number};
+    bool discards = (question->flags & ORR_CHECK_DISCARD) != 0;
 
     if (question->version != orr_slotmap_digest(node->context.slotmap) ||
         !orr_missed_has_safe_drops(node)) {
@@ -264,16 +267,23 @@ orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *ques
     }
     for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
          slot = orr_keyspace_next_slot(node->keyspace, slot + 1)) {
-        if (orr_slotmap_owns(node->context.slotmap, (uint16_t)slot, &peer->shard->id) &&
-            holds_keys_for(node, (uint16_t)slot, &peer->shard->id)) {
-            uint8_t text[2];
+        uint8_t text[2];
 
+        if (!orr_slotmap_owns(node->context.slotmap, (uint16_t)slot, &peer->shard->id) ||
+            !holds_moved_keys(node, (uint16_t)slot)) {
+            continue;
+        }
+        if (discards) {
+            orr_back_give_up(node, (uint16_t)slot, out);
+        } else {
             orr_store_u16(text, (uint16_t)slot);
             g_byte_array_append(body, text, sizeof text);
         }
     }
-    answer.body = orr_bytes(body->data, body->len);
-    orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
+    if (!discards || orr_in_is_clean(node, out)) {
+        answer.body = orr_bytes(body->data, body->len);
+        orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
+    }
 }
 
 /* The owner */
@@ -300,7 +310,7 @@ orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer
     uint64_t batch = orr_open_begin_batch(node);
     bool is_complete = awaits(node, shard);
 
-    while (reader.rest.size >= 2 && awaits(node, shard)) {
+    while (reader.rest.size >= 2 && awaits(node, shard) && node->era.kind->streams) {
         uint16_t slot = orr_take_u16(&reader) % ORR_SLOT_COUNT;
 
         if (!orr_missed_has(node, shard, slot) && !orr_node_awaits_accord(node, slot)) {
@@ -348,7 +358,8 @@ ask_shards(OrrNode *node, OrrEffects *out)
     const OrrMembers *members = node->context.members;
     OrrMoveSearch *search = &node->moves->search;
     OrrMove question = {.version = orr_slotmap_digest(node->context.slotmap),
-                        .flags = ORR_CHECK_HELD};
+                        .flags =
+                            ORR_CHECK_HELD | (node->era.kind->streams ? 0 : ORR_CHECK_DISCARD)};
     bool waits = false;
 
     search->number = search->number != 0 ? search->number : orr_move_next_number(node);
@@ -494,16 +505,16 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
     static const OrrListener LISTENER = {.on_write = on_write};
     OrrMoveSearch *search = &node->moves->search;
 
-    if (node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE && node->moves->reign > 0) {
+    if (node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE && node->moves->reign > 0 &&
+        (node->era.kind->streams ||
+         node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR)) {
         begin(node);
     }
     update_guards(node, out);
     if (node->moves->reign > 0 || has_table_of_primary(node)) {
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
     }
-    if (is_searching(node) &&
-        (!node->era.kind->streams ||
-         (node->now.mono_ns >= search->ask_at && !ask_shards(node, out)))) {
+    if (is_searching(node) && node->now.mono_ns >= search->ask_at && !ask_shards(node, out)) {
         bool is_in_table = search->is_in_table;
 
         orr_missed_end(search);
