@@ -431,6 +431,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                              pulse->voters_state == ORR_VOTERS_SETTLED);
     if (pulse->voters_state == ORR_VOTERS_SETTLED && !members->voters_named) {
         detector->settled_at = now_ns;
+        peer->probe.settled_slots_digest = pulse->slots_digest;
         detector->knows_new_voters |= same_members && members->seats_watched &&
                                       (same_slots || orr_members_vote_in_person(members));
     }

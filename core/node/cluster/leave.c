@@ -4,6 +4,7 @@
  * has no majority of its electors without it. Without a replica that follows, or a majority
  * that votes, it just goes. Under lww every member also waits until one that stays has its
  * data. */
+#include "membership/members.h"
 #include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/base/notes.h"
@@ -108,10 +109,8 @@ is_in_reach(const OrrMembers *members, const OrrMember *voter, const void *conte
     return voter == members->self || orr_member_is_in_reach(voter);
 }
 
-/* The other nodes need this node's vote to end a change of the voters. Under Raft, that
- * includes the change that takes the only vote from a drained primary. */
-static bool
-must_pass_on_vote(const OrrNode *node)
+bool
+orr_node_must_pass_on_vote(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
     bool is_needed = members->voters_named ? members->self->shard->slot_count == 0 &&
@@ -129,13 +128,46 @@ must_pass_on_vote(const OrrNode *node)
            orr_members_agree(members, is_in_reach, NULL);
 }
 
+bool
+orr_node_has_departed_vote(const OrrNode *node)
+{
+    return !orr_members_vote_in_person(node->context.members) && !node->role.forgotten &&
+           orr_members_has_departed(node->context.members);
+}
+
+bool
+orr_node_tells_departure(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    bool waits = orr_node_has_departed_vote(node);
+
+    if (orr_members_vote_in_person(members) || members->departures == 0 ||
+        node->role.forgotten || !orr_node_is_primary(node) ||
+        members->self->shard->slot_count > 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < orr_members_electors(members); i++) {
+        OrrMember *voter = orr_members_elector(members, i).member;
+
+        if (voter != NULL && voter != members->self && orr_member_is_in_reach(voter) &&
+            orr_member_announced(voter, ORR_CAN_QUIESCE) &&
+            voter->probe.settled_slots_digest != orr_slotmap_digest(node->context.slotmap)) {
+            waits = true;
+            if (voter->probe.awaiting == 0) { /* A second probe would confirm nothing. */
+                orr_detector_probe(node->detector, node->now.mono_ns, voter, node->out);
+            }
+        }
+    }
+    return waits;
+}
+
 static bool
 has_cause_to_stay(const OrrNode *node)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
-    if (must_pass_on_vote(node) || orr_node_is_storing_copy(node)) {
+    if (orr_node_must_pass_on_vote(node) || orr_node_is_storing_copy(node)) {
         return true;
     }
     if (shard->slot_count == 0 || primary == NULL) {

@@ -39,6 +39,15 @@ typedef struct OrrLeaving {
 
 /* True while the voters change, or if this node has the only vote of a Raft log. */
 bool orr_node_is_needed_as_voter(const OrrNode *node);
+/* The other nodes need this node's vote to end a change of the voters. Under Raft, that
+ * includes the change that takes the only vote from a drained primary. */
+bool orr_node_must_pass_on_vote(const OrrNode *node);
+/* A drained shard still votes until a majority has stored that change. If its primary left the
+ * shard now, the others might never have a majority of the previous voters again. */
+bool orr_node_has_departed_vote(const OrrNode *node);
+/* This is also true until the voters in reach report that the change has ended. The function
+ * probes them. */
+bool orr_node_tells_departure(OrrNode *node);
 OrrStatus orr_node_on_leave(OrrNode *node, OrrEffects *out);
 void orr_node_leave_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_leave_deadline(const OrrNode *node);

@@ -69,6 +69,27 @@ orr_cluster_meet(OrrCommandContext *context)
     orr_cluster_change(context, &(OrrMapChange){.type = ORR_MAP_MEET, .address = address});
 }
 
+/* True if a primary may not leave its shard yet; the command is then taken care of. */
+static bool
+keeps_shard(OrrNode *node, OrrCommandContext *context)
+{
+    OrrClient *client = orr_command_client(context);
+
+    if ((node->role.claim.pending || orr_node_tells_departure(node)) &&
+        orr_quiesce_park(node, client)) {
+        return true;
+    }
+    if (node->role.claim.pending) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN This node is storing a new epoch of its shard");
+    } else if (orr_node_has_departed_vote(node)) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN The other primaries still need this node's vote, until a "
+                        "majority has stored that its shard has no slots");
+    }
+    return node->role.claim.pending || orr_node_has_departed_vote(node);
+}
+
 static void
 replicate(OrrCommandContext *context)
 {
@@ -94,14 +115,7 @@ replicate(OrrCommandContext *context)
         return;
     }
     if (member->shard != orr_node_self(node)->shard &&
-        orr_shard_change_waits(context, member)) {
-        return;
-    }
-    if (member->shard != orr_node_self(node)->shard && node->role.claim.pending) {
-        if (!orr_quiesce_park(node, orr_command_client(context))) {
-            orr_reply_error(context->reply,
-                            "TRYAGAIN This node is storing a new epoch of its shard");
-        }
+        (orr_shard_change_waits(context, member) || keeps_shard(node, context))) {
         return;
     }
     orr_cluster_trace_admin(context);
@@ -234,6 +248,17 @@ orr_cluster_failover(OrrCommandContext *context)
     }
 }
 
+/* Just after a failover or a drain, the others may still need the former primary's vote. */
+static bool
+is_still_needed(OrrNode *node)
+{
+    if (!orr_node_is_primary(node)) {
+        return orr_quiesce_self(node) != ORR_QUIESCE_DONE || orr_node_is_needed_as_voter(node);
+    }
+    return orr_node_tells_departure(node) ||
+           (orr_node_self(node)->shard->slot_count == 0 && orr_node_must_pass_on_vote(node));
+}
+
 void
 orr_cluster_reset(OrrCommandContext *context)
 {
@@ -268,10 +293,7 @@ orr_cluster_reset(OrrCommandContext *context)
                         "waited; fail over first");
         return;
     }
-    /* Just after a failover, the former primary may still have the only vote. */
-    if (!orr_node_is_primary(node) &&
-        (orr_quiesce_self(node) != ORR_QUIESCE_DONE || orr_node_is_needed_as_voter(node)) &&
-        orr_quiesce_park(node, client)) {
+    if (is_still_needed(node) && orr_quiesce_park(node, client)) {
         return;
     }
     orr_cluster_trace_admin(context);
