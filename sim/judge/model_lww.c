@@ -386,6 +386,25 @@ era_is_over(SimModel *model, const ModelKey *key)
     return sim_model_shard(model, base_of(key)->shard)->async_ns > key->based_ns;
 }
 
+/* Two shards may have added a free slot at once. The keys of the last owner stay only if it
+ * wins. */
+static bool
+has_rival_claim(const SimModel *model, const ModelHost *owner, const ModelKey *key)
+{
+    uint64_t version = orr_slotmap_get(sim_host_slotmap(owner->host), key->slot).version;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *host = &model->hosts[i];
+
+        if (host->shard != owner->shard && host->host->node != NULL && !host->is_forgotten &&
+            has_slot(host, key) &&
+            orr_slotmap_get(sim_host_slotmap(host->host), key->slot).version >= version) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 sim_model_lww_settle(SimModel *model, ModelKey *key)
 {
@@ -409,6 +428,9 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     if (key->evicted_ns >= 0 && (agreed.data.type == MODEL_NONE || !is_calm(sight.host)) &&
         model->world->now_ns - key->evicted_ns < FETCH_NS) {
         return; /* the last copy may be on its way to a member that has asked for it */
+    }
+    if (key->is_adrift && has_rival_claim(model, sight.host, key)) {
+        return;
     }
     sight.now_ms = sim_model_clock(sight.host->host);
     if (key->is_adrift) {
