@@ -410,6 +410,8 @@ sim_draw_reassignments(Timeline *self)
 
     if (orr_rng_below(&moves, 4) == 0) {
         sim_draw_interrupted_move(self);
+    } else if (orr_rng_below(&moves, 6) == 0) {
+        sim_draw_retirement(self);
     } else if ((draw->traits & HUNT_RAFT) != 0 && orr_rng_below(&rng, 5) < 2) {
         draw_late_verdict(self);
     } else if (orr_rng_below(&rng, 4) == 0) {

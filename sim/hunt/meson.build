@@ -9,6 +9,7 @@ sim_sources += files(
   'draw_contention.c',
   'draw_owners.c',
   'draw_restores.c',
+  'draw_retirement.c',
   'draw_setup.c',
   'draw_shifting.c',
   'draw_failback.c',

@@ -89,6 +89,9 @@ void sim_draw_mutation(Timeline *self);
 /* draw_owners.c: also draws the clients, the length of the run and its checks. */
 void sim_draw_owners(Timeline *self);
 
+/* draw_retirement.c */
+void sim_draw_retirement(Timeline *self);
+
 /* draw_shifting.c: returns the time at which the last partition ends. */
 typedef void SimDrawCommand(Timeline *self, unsigned at_ms);
 unsigned sim_draw_shifting_sides(Timeline *self, unsigned at_ms, SimDrawCommand *draw_command);

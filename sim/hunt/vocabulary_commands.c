@@ -372,6 +372,15 @@ static const SimHuntRow maintenance[] = {
     {0},
 };
 
+/* Operators hold clients off, or close their connections, also those that wait for a move. */
+static const SimHuntRow client_controls[] = {
+    {8, "admin {who} CLIENT PAUSE {30|300|1500|4000} {WRITE|WRITE|ALL}", 0, 0, 0, NULL},
+    {2, "admin {who} CLIENT UNPAUSE", 0, 0, 0, NULL},
+    {3, "admin {who} CLIENT KILL TYPE normal", 0, 0, 0, NULL},
+    {2, "admin {who} {SAVE|AUDIT SYNC}", 0, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow stores[] = {
     {4, "store {store} {refuses 50%|latency 2s}" FOR, 0, 0, 0, NULL},
     {0},
@@ -644,5 +653,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_DURING_REFILL, during_refills, HUNT_MISTAKES},
     {15, HUNT_FAULT, last_writes, 0},
     {10, HUNT_OPERATION, rolling_changes, HUNT_TUNABLE},
+    {10, HUNT_OPERATION, client_controls, 0},
     {0},
 };
