@@ -136,10 +136,10 @@ orr_node_has_departed_vote(const OrrNode *node)
 }
 
 bool
-orr_node_tells_departure(OrrNode *node)
+orr_node_awaits_voters(OrrNode *node, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
-    bool waits = orr_node_has_departed_vote(node);
+    bool waits = false;
 
     if (orr_members_vote_in_person(members) || members->departures == 0 ||
         node->role.forgotten || !orr_node_is_primary(node) ||
@@ -154,7 +154,7 @@ orr_node_tells_departure(OrrNode *node)
             voter->probe.settled_slots_digest != orr_slotmap_digest(node->context.slotmap)) {
             waits = true;
             if (voter->probe.awaiting == 0) { /* A second probe would confirm nothing. */
-                orr_detector_probe(node->detector, node->now.mono_ns, voter, node->out);
+                orr_detector_probe(node->detector, node->now.mono_ns, voter, out);
             }
         }
     }
@@ -162,12 +162,13 @@ orr_node_tells_departure(OrrNode *node)
 }
 
 static bool
-has_cause_to_stay(const OrrNode *node)
+has_cause_to_stay(OrrNode *node, OrrEffects *out)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
-    if (orr_node_must_pass_on_vote(node) || orr_node_is_storing_copy(node)) {
+    if (orr_node_awaits_voters(node, out) || orr_node_must_pass_on_vote(node) ||
+        orr_node_is_storing_copy(node)) {
         return true;
     }
     if (shard->slot_count == 0 || primary == NULL) {
@@ -214,7 +215,7 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
         return ORR_REFUSED;
     }
     tell_mates(node);
-    if (!has_cause_to_stay(node)) {
+    if (!has_cause_to_stay(node, out)) {
         warn_of_unconfirmed_writes(node, out);
         return ORR_REFUSED;
     }
@@ -239,7 +240,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     }
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
     tell_mates(node);
-    if (!has_cause_to_stay(node) || now_ns >= node->leaving.until) {
+    if (!has_cause_to_stay(node, out) || now_ns >= node->leaving.until) {
         node->leaving.until = 0;
         warn_of_unconfirmed_writes(node, out);
         return;

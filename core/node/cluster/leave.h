@@ -45,9 +45,9 @@ bool orr_node_must_pass_on_vote(const OrrNode *node);
 /* A drained shard still votes until a majority has stored that change. If its primary left the
  * shard now, the others might never have a majority of the previous voters again. */
 bool orr_node_has_departed_vote(const OrrNode *node);
-/* This is also true until the voters in reach report that the change has ended. The function
- * probes them. */
-bool orr_node_tells_departure(OrrNode *node);
+/* True at a drained primary until the voters in reach report that they no longer count its
+ * vote. The function probes them. */
+bool orr_node_awaits_voters(OrrNode *node, OrrEffects *out);
 OrrStatus orr_node_on_leave(OrrNode *node, OrrEffects *out);
 void orr_node_leave_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_leave_deadline(const OrrNode *node);

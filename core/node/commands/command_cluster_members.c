@@ -73,21 +73,21 @@ orr_cluster_meet(OrrCommandContext *context)
 static bool
 keeps_shard(OrrNode *node, OrrCommandContext *context)
 {
-    OrrClient *client = orr_command_client(context);
+    bool must_stay = node->role.claim.pending || orr_node_has_departed_vote(node);
 
-    if ((node->role.claim.pending || orr_node_tells_departure(node)) &&
-        orr_quiesce_park(node, client)) {
+    if ((orr_node_awaits_voters(node, node->out) || must_stay) &&
+        orr_quiesce_park(node, orr_command_client(context))) {
         return true;
     }
     if (node->role.claim.pending) {
         orr_reply_error(context->reply,
                         "TRYAGAIN This node is storing a new epoch of its shard");
-    } else if (orr_node_has_departed_vote(node)) {
+    } else if (must_stay) {
         orr_reply_error(context->reply,
                         "TRYAGAIN The other primaries still need this node's vote, until a "
                         "majority has stored that its shard has no slots");
     }
-    return node->role.claim.pending || orr_node_has_departed_vote(node);
+    return must_stay;
 }
 
 static void
@@ -255,7 +255,7 @@ is_still_needed(OrrNode *node)
     if (!orr_node_is_primary(node)) {
         return orr_quiesce_self(node) != ORR_QUIESCE_DONE || orr_node_is_needed_as_voter(node);
     }
-    return orr_node_tells_departure(node) ||
+    return orr_node_awaits_voters(node, node->out) || orr_node_has_departed_vote(node) ||
            (orr_node_self(node)->shard->slot_count == 0 && orr_node_must_pass_on_vote(node));
 }
 
