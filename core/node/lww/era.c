@@ -415,6 +415,22 @@ has_begun_anew(const OrrNode *node)
     return self->era.epoch == 0 && !has_successor;
 }
 
+/* After the loss of all data, this primary has counted the eras from 0 again, without a
+ * forgotten member. If the primary still gets a lease, nobody has begun a later era, and that
+ * member's era is from before the loss. */
+static bool
+has_heard_era_from_before_loss(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    return node->lww.machine != NULL && self->heard.number > self->era.number &&
+           self->era.epoch != 0 && orr_node_is_primary(node) && !node->role.forgotten &&
+           !node->role.promoted && !self->promised && !self->doubts_era &&
+           !orr_node_may_have_old_files(node) &&
+           (orr_node_lost_data(node) > 0 || node->emptied.acknowledged > 0) &&
+           orr_keyspace_count(node->keyspace) > 0;
+}
+
 static void
 follow_era(OrrNode *node, OrrEffects *out)
 {
@@ -496,7 +512,13 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
     self->begins_alone = !is_lww && orr_node_is_primary(node) &&
                          (self->begins_alone ||
                           (may_have_lost_era(node) && orr_node_leads(node) && !moves_keys));
-    if (is_later(&self->heard, &self->era)) {
+    if (has_heard_era_from_before_loss(node)) {
+        /* The new writes stay, and the member follows into this era. */
+        if (orr_election_lease(node->election, node->now.mono_ns) > node->now.mono_ns) {
+            enter(node, &(OrrEra){self->heard.number | 1, self->era.epoch, self->era.offset},
+                  out);
+        }
+    } else if (is_later(&self->heard, &self->era)) {
         if (may_convert(node)) {
             follow_era(node, out);
         }
