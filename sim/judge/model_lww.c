@@ -523,8 +523,10 @@ check_fetch(const ModelSight *sight)
         const ModelHost *other = &model->hosts[i];
         ModelDraft found;
 
-        /* A member that has just restarted does not answer yet. */
+        /* A member does not answer if it has another `bus-key`, or has just restarted. */
         if (!is_member(other, key) || machine_of(other) == NULL ||
+            strcmp(other->host->config.settings.bus_key,
+                   sight->host->host->config.settings.bus_key) != 0 ||
             (other->host->boots > 1 && model->world->now_ns - other->restarted_ns < CALM_NS) ||
             !sim_model_read(other->host, key, &found, NULL)) {
             continue;
