@@ -241,16 +241,17 @@ write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *r
     orr_lww_set_unlinking(node->lww.machine, false);
 }
 
-/* True for the first field of a hash that replaces a key which only other members may have. */
+/* True for the first field of a hash that replaces a key which only other members may have.
+ * A command on a spread hash has deleted its target in all slots before the first field. */
 static bool
 replaces_evicted(const OrrNode *node, const OrrCommandContext *context, const OrrRecord *record)
 {
     OrrValue value;
 
     return record->kind == ORR_RECORD_HASH_FIELD && orr_lww_has_evicted(node->lww.machine) &&
-           (is_named(context, "rename") ||
-            ((is_named(context, "copy") || is_named(context, "restore")) &&
-             has_word(context, "replace"))) &&
+           !context->part &&
+           (is_named(context, "rename") || is_named(context, "renamenx") ||
+            is_named(context, "copy") || is_named(context, "restore")) &&
            orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &value) !=
                ORR_OK;
 }

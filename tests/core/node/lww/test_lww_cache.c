@@ -84,8 +84,8 @@ test_writes_see_evicted_keys(void)
     }
 }
 
-/* SET, DEL and RENAME replace an evicted key also from behind a cut. Other writes merge with
- * it. */
+/* SET, DEL, RENAME and COPY replace an evicted key also from behind a cut. Other writes merge
+ * with it. */
 static void
 test_writes_to_evicted_keys_behind_a_cut(void)
 {
@@ -93,14 +93,17 @@ test_writes_to_evicted_keys_behind_a_cut(void)
 
     (void)say(box, 1,
               "INCRBY a 100;INCRBY b 100;INCRBY c 100;HSET g a 1;HSET h a 1;HSET {r} a 1");
+    (void)say(box, 1, "HSET {r}copy a 1;HSET {r}nx a 1");
     T_EQ(flood(box, 0, ""), 0);
     isolate(box, 0);
     box_run(box, 4 * SECOND);
     T_STR_EQ(say(box, 0, "SET a 7;DEL b;INCR c;DEL g;HSET h b 2"), "OK 0 1 0 1");
     T_STR_EQ(say(box, 0, "HSET {r}2 b 2;RENAME {r}2 {r}"), "1 OK");
+    T_STR_EQ(say(box, 0, "COPY {r} {r}copy;COPY {r} {r}2;RENAMENX {r}2 {r}nx"), "1 1 1");
     heal(box);
 
     T_EVERYWHERE(box, "GET a;GET b;GET c;HLEN g;HLEN h;HKEYS {r}", "7 nil 101 0 2 b");
+    T_EVERYWHERE(box, "HKEYS {r}copy;HKEYS {r}nx", "b b");
     box_free(box);
 }
 
@@ -168,8 +171,10 @@ test_copy_replaces_evicted_fields(void)
     Box *box = boot_with_evicted_fields("PING");
 
     T_STR_EQ(say(box, 0, "HSET {a}new e 1;COPY {a}new a REPLACE"), "1 1");
+    /* The field b lies in the slot of the name b, and is copied after the field f. */
+    T_STR_EQ(say(box, 0, "HSET {b}new f 2 b 2;COPY {b}new b REPLACE"), "2 1");
     box_run(box, 5 * SECOND);
-    T_EVERYWHERE(box, "HLEN a;HGET a e", "1 1");
+    T_EVERYWHERE(box, "HLEN a;HGET a e;HLEN b;HGET b f", "1 1 2 2");
     box_free(box);
 }
 
