@@ -60,17 +60,23 @@ last_written_epoch(const OrrNode *node)
     return lineage->count > 0 ? lineage->histories[0].epoch : 0;
 }
 
-/* The Raft log allows the change only after all mates have agreed, and never takes that back.
- */
-static bool
-is_allowed_by_log(const OrrNode *node)
+uint64_t
+orr_era_in_log(const OrrNode *node)
 {
     const OrrClusterShard *row =
         node->context.members->voters_named
             ? orr_cluster_map_shard(node->consensus->map, &orr_node_self(node)->shard->id)
             : NULL;
 
-    return row != NULL && row->era == node->lww.inside->era.number + 1;
+    return row != NULL ? row->era : 0;
+}
+
+/* The Raft log allows the change only after all mates have agreed, and never takes that back.
+ */
+static bool
+is_allowed_by_log(const OrrNode *node)
+{
+    return orr_era_in_log(node) == node->lww.inside->era.number + 1;
 }
 
 /* Every later primary knows of the entry. The primary that has asked for it serves on while

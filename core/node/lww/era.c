@@ -417,18 +417,24 @@ has_begun_anew(const OrrNode *node)
 
 /* After the loss of all data, this primary has counted the eras from 0 again, without a
  * forgotten member. If the primary still gets a lease, nobody has begun a later era, and that
- * member's era is from before the loss. */
+ * member's era is from before the loss. Under raft the log tells that; otherwise only the
+ * primary that has seen the loss knows. */
 static bool
 has_heard_era_from_before_loss(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
+    uint64_t logged;
 
-    return node->lww.machine != NULL && self->heard.number > self->era.number &&
-           self->era.epoch != 0 && orr_node_is_primary(node) && !node->role.forgotten &&
-           !node->role.promoted && !self->promised && !self->doubts_era &&
-           !orr_node_may_have_old_files(node) &&
-           (orr_node_lost_data(node) > 0 || node->emptied.acknowledged > 0) &&
-           orr_keyspace_count(node->keyspace) > 0;
+    if (node->lww.machine == NULL || self->heard.number <= self->era.number ||
+        self->era.epoch == 0 || !orr_node_is_primary(node) || node->role.forgotten ||
+        self->promised || self->doubts_era || orr_node_may_have_old_files(node) ||
+        orr_keyspace_count(node->keyspace) == 0) {
+        return false;
+    }
+    logged = orr_era_in_log(node);
+    return (logged % 2 == 1 && logged <= self->era.number) ||
+           (!node->role.promoted &&
+            (orr_node_lost_data(node) > 0 || node->emptied.acknowledged > 0));
 }
 
 static void

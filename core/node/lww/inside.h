@@ -219,6 +219,8 @@ orr_era_has_agreed(const OrrLwwInside *self)
     return !orr_id_is_none(&self->agreed.primary);
 }
 
+/* Returns the number of the shard's last era in the Raft log, or 0. */
+uint64_t orr_era_in_log(const OrrNode *node);
 /* True if this node has async writes of a later epoch than the data that began `era`. */
 bool orr_era_has_later_writes(const OrrNode *node, const OrrEra *era);
 /* Returns the epoch of this node's data. Epochs after that of `era` count only with writes. */
