@@ -23,12 +23,14 @@ clear_part(gpointer data)
     g_free(((Part *)data)->expected.items);
 }
 
+/* `source` is the part that has the item, or NULL. */
 static uint16_t
-slot_of_item(const ModelData *data, const ModelItem *item, const ModelKey *target)
+slot_of_item(const ModelData *data, const ModelItem *item, const ModelKey *source,
+             const ModelKey *target)
 {
-    return data->type == MODEL_HASH
-               ? orr_slot_of_key(orr_bytes(item->name.head, item->name.size))
-               : target->slot;
+    return data->type != MODEL_HASH ? target->slot
+           : source != NULL ? source->slot
+                            : orr_slot_of_key(orr_bytes(item->name.head, item->name.size));
 }
 
 static Part *
@@ -46,18 +48,20 @@ find_part(GArray *parts, ModelKey *key)
 /* Adds the items to what the model expects of the target's parts. Returns false if the model
  * does not know the slot of an item. */
 static bool
-expect_items(ModelHost *host, const ModelKey *target, const ModelData *data)
+expect_items(ModelHost *host, const ModelKey *source, const ModelKey *target,
+             const ModelData *data)
 {
     for (uint32_t i = 0; i < data->count; i++) {
         const ModelItem *item = &data->items[i];
         ModelDraft draft;
         Part *part;
 
-        if (item->name.size >= sizeof item->name.head) {
+        if (source == NULL && item->name.size >= sizeof item->name.head) {
             return false;
         }
-        part = find_part(host->model->replaced,
-                         sim_model_part(host, target->name, slot_of_item(data, item, target)));
+        part = find_part(
+            host->model->replaced,
+            sim_model_part(host, target->name, slot_of_item(data, item, source, target)));
         sim_model_draft(&draft, &part->expected);
         draft.data.type = data->type;
         draft.data.deadline_ms = data->deadline_ms;
@@ -82,7 +86,7 @@ expect_copy(ModelHost *host, const OrrTapCommand *command, const ModelKey *targe
             (void)sim_model_part(host, target->name, part->slot);
         }
         sim_model_expire(&found.data, command->now_ms);
-        if (!expect_items(host, target, &found.data)) {
+        if (!expect_items(host, part, target, &found.data)) {
             return false;
         }
     }
@@ -101,7 +105,7 @@ expect_restore(ModelHost *host, const OrrTapCommand *command, const ModelKey *ta
         return false;
     }
     restored.data.deadline_ms = ttl_ms > 0 ? command->now_ms + ttl_ms : 0;
-    return expect_items(host, target, &restored.data);
+    return expect_items(host, NULL, target, &restored.data);
 }
 
 /* Returns false if the model does not judge the part. */

@@ -106,6 +106,7 @@ typedef struct Request {
     const char *tag;
     uint16_t slot;
     size_t op;
+    bool has_tagged_field; /* The field c gets the tag, and so lies in the slot of its hash. */
     GStringChunk *texts;
     OrrBytes words[SIM_FAMILY_REQUESTS][WORDS_MAX];
     OrrRouterCommand commands[SIM_FAMILY_REQUESTS];
@@ -161,6 +162,9 @@ make_word(const Request *request, const char *word, size_t size, size_t place)
         break;
     case '%':
         g_string_append_c(text, (char)('a' + draw(request, 3)));
+        if (text->str[0] == 'c' && request->has_tagged_field) {
+            g_string_prepend(text, request->tag);
+        }
         break;
     case '$':
     case '!':
@@ -271,6 +275,9 @@ sim_family_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
     Request request = {.client = client,
                        .tag = sim_history_key_text(world->history, key, NULL),
                        .op = pending->op - 1,
+                       .has_tagged_field =
+                           key % 2 == 1 &&
+                           world->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD,
                        .texts = texts};
     const char *text = draw_text(world, &request, kind, preload);
 
