@@ -129,10 +129,12 @@ client gets an IOERR: the fields of the second have expired, if it had any. A sh
 Other differences from an ordinary hash:
 
 - *COPY* of a string answers CROSSSLOT if the slots of its names are in different shards. *COPY* of a hash takes any names.
+- *COPY* and *RESTORE* first ask whether their keys exist, and then replace the target on each shard. So they also replace what another
+  client writes to the target in between, and leave no target if it deletes the source. Only a string that stays in its slot is checked again.
 - While a slot moves key by key, *COPY* and *RESTORE* wait if they would create a string, or the first field of a hash, in that slot
   on either node. After 5 s or _node-timeout_, whichever is less, they fail with IOERR; repeat them with *REPLACE*.
 - *RENAME* is refused, because repeating it after a partial failure would lose fields. Use *COPY*, then *DEL*.
-- *SET* or *RENAME* to the name of such a hash does not delete the hash, and *HSET* on the name of a string is refused only for fields of
+- *SET* or *RENAME* to the name of such a hash deletes only its fields in the slot of that name, and *HSET* on the name of a string is refused only for fields of
   the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL* and *DUMP* answer WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot, and see no others.
   A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise

@@ -1,6 +1,7 @@
 /* A write also replaces the increments and fields that its member has evicted. */
 #include "lww/blind.h"
 
+#include "lww/host.h"
 #include "wire/decimal.h"
 
 #include <orrery/slots.h>
@@ -98,7 +99,7 @@ orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersione
 bool
 orr_lww_stands_for_all_slots(const OrrLww *self, const OrrLwwName *head)
 {
-    return self->config.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
+    return self->config.hash_slot_by == ORR_HASH_SLOT_BY_FIELD && !head->is_field &&
            head->slot == orr_slot_of_key(head->key);
 }
 
@@ -110,12 +111,34 @@ may_take_increments(const OrrWrite *write)
 }
 
 void
-orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value)
+orr_lww_set_deleting_whole(OrrLww *lww, bool deletes_whole)
+{
+    lww->deletes_whole = deletes_whole;
+}
+
+void
+orr_lww_set_keeping_life(OrrLww *lww, bool keeps_life)
+{
+    lww->keeps_life = keeps_life;
+}
+
+static Note
+note_for_own_slot(const OrrLww *self, const OrrLwwName *name)
+{
+    return orr_lww_stands_for_all_slots(self, name) ? NOTE_BLIND_IN_SLOT : NOTE_BLIND;
+}
+
+void
+orr_lww_note_blind(OrrLww *self, const Item *item, OrrVersioned *value)
 {
     OrrStamp stamp = value->write.stamp;
+    bool is_whole = self->deletes_whole && orr_lww_stands_for_all_slots(self, &item->name);
 
-    if (self->cache.evicted && !lww_has_value(old) && may_take_increments(&value->write)) {
-        *value = orr_lww_with_note(self, value, &stamp, NOTE_BLIND, orr_mark_of(&stamp));
+    if (self->cache.evicted &&
+        (is_whole || (!lww_has_value(&item->value) && may_take_increments(&value->write)))) {
+        *value = orr_lww_with_note(self, value, &stamp,
+                                   is_whole ? NOTE_BLIND : note_for_own_slot(self, &item->name),
+                                   orr_mark_of(&stamp));
     }
 }
 
@@ -132,7 +155,7 @@ orr_lww_note_replaced_string(OrrLww *self, const Item *item, const OrrStamp *sta
     /* Under the stamp of the string, the note also takes the sums that continue past it. */
     return orr_lww_with_note(
         self, value, orr_lww_same_origin(&string->stamp, stamp) ? &string->stamp : stamp,
-        NOTE_BLIND, orr_mark_of(&string->stamp));
+        note_for_own_slot(self, &item->name), orr_mark_of(&string->stamp));
 }
 
 /* This member has had every write from before the confirmed heartbeats, so the note takes no
@@ -156,10 +179,8 @@ orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal
     for (guint i = 0; !self->some_absent && i < self->evicted->len; i++) {
         until = MAX(until, MIN(end, orr_marks_at(self->evicted, i)->mark));
     }
-    *removal = orr_lww_with_note(
-        self, removal, &stamp,
-        orr_lww_stands_for_all_slots(self, &head->name) ? NOTE_BLIND_IN_SLOT : NOTE_BLIND,
-        MAX(until, orr_mark_of(&removal->write.stamp)));
+    *removal = orr_lww_with_note(self, removal, &stamp, note_for_own_slot(self, &head->name),
+                                 MAX(until, orr_mark_of(&removal->write.stamp)));
 }
 
 /* The mark of a note stays when its write gets an earlier stamp (skew.c). */
@@ -339,7 +360,8 @@ last_blind_write(const OrrVersioned *head)
     for (size_t i = 0; i < head->share_count; i++) {
         const OrrCounterShare *note = &head->shares[i];
 
-        if (note->count == 0 && note->number == NOTE_BLIND &&
+        if (note->count == 0 &&
+            (note->number == NOTE_BLIND || note->number == NOTE_BLIND_IN_SLOT) &&
             orr_mark_of(&note->stamp) == until) {
             return note->stamp;
         }

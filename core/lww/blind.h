@@ -16,8 +16,9 @@ bool orr_lww_replace_shares(OrrLww *self, OrrVersioned *value, ShareTest is_repl
  * may have evicted. Returns false if there are none. */
 bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost,
                              OrrVersioned *result);
-/* Adds NOTE_BLIND to a value that this member has just written over `old`, if it needs one. */
-void orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value);
+/* Adds NOTE_BLIND to a value that this member has just written over the item, if it needs one.
+ */
+void orr_lww_note_blind(OrrLww *self, const Item *item, OrrVersioned *value);
 /* The same for a removal that takes the expiry in `head` away. Evicted fields of that hash
  * would otherwise stay for good at a member that is out of reach. */
 void orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal);

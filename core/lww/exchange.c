@@ -203,6 +203,7 @@ orr_lww_export(OrrLww *lww, OrrBytes key)
 }
 
 typedef struct Sibling {
+    OrrBytes of_field;
     size_t size_max;
     bool is_sent;
 } Sibling;
@@ -213,6 +214,7 @@ put_sibling(OrrLww *self, const Item *field, void *context)
     Sibling *sibling = context;
 
     if (!sibling->is_sent && field->value.write.bytes.size <= sibling->size_max &&
+        !orr_bytes_equal(field->name.field, sibling->of_field) &&
         orr_lww_is_live(self, &field->value, self->now.wall_ms) &&
         !orr_lww_is_purged(self, &field->name, &field->value)) {
         orr_lww_put_item(self, field, self->result);
@@ -225,7 +227,7 @@ put_sibling(OrrLww *self, const Item *field, void *context)
 static bool
 export_sibling(OrrLww *self, const OrrLwwName *name, size_t size_max)
 {
-    Sibling sibling = {.size_max = size_max};
+    Sibling sibling = {.of_field = name->field, .size_max = size_max};
     uint64_t cursor = 0;
 
     do {
@@ -250,8 +252,10 @@ orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
             orr_lww_put_item(lww, &items[i], lww->result);
         }
     }
+    /* A field with a deadline may have expired by the clock of the member that asks. */
     if (orr_versioned_expire_ms(&items[0].value) > lww->now.wall_ms &&
-        !orr_lww_is_live(lww, &items[1].value, lww->now.wall_ms) &&
+        (!orr_lww_is_live(lww, &items[1].value, lww->now.wall_ms) ||
+         orr_versioned_expire_ms(&items[1].value) != 0) &&
         !export_sibling(lww, &name, SIBLING_SIZE_MAX)) {
         (void)export_sibling(lww, &name, SIZE_MAX);
     }

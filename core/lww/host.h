@@ -117,6 +117,15 @@ bool orr_lww_drops_evicted(const OrrLww *lww);
  * purge. The host syncs its log before it sends them, or a power cut could lose the rest. */
 bool orr_lww_take_sync_request(OrrLww *lww);
 
+/* Hashes that are spread by field, at a member that has evicted keys */
+
+/* Set this while the host deletes a whole hash. The delete in the slot of its name then also
+ * takes the evicted fields of all other slots. */
+void orr_lww_set_deleting_whole(OrrLww *lww, bool deletes_whole);
+/* Set this while the host cannot know whether a slot without fields has evicted ones. A new
+ * field then joins the life and the deadline that the slot has had. */
+void orr_lww_set_keeping_life(OrrLww *lww, bool keeps_life);
+
 /* RENAME */
 
 /* Set this while the host deletes the old name, after it has written the new one. */

@@ -211,6 +211,8 @@ struct OrrLww {
     bool forgets_sums;  /* See orr_lww_forget_sums(). */
     bool requests_sync; /* See orr_lww_take_sync_request(). */
     bool renames;       /* See orr_lww_set_renaming(). */
+    bool deletes_whole; /* See orr_lww_set_deleting_whole(). */
+    bool keeps_life;    /* See orr_lww_set_keeping_life(). */
     bool holds_items;   /* See orr_lww_hold_items(). */
     OrrTime restamp_by; /* not 0: no item leaves, and by then wrong stamps are replaced */
 

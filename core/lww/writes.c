@@ -54,7 +54,7 @@ write_item(OrrLww *self, const Item *item, OrrWrite write, int64_t hash_expire_m
     }
     status = orr_merge_write(self->merger, &item->value, &write, &value);
     note_timely(self, &value, &stamp, orr_mark_of(&stamp), hash_expire_ms);
-    orr_lww_note_blind(self, &item->value, &value);
+    orr_lww_note_blind(self, item, &value);
     if (self->renames) {
         value = orr_lww_with_note(self, &value, &stamp, NOTE_RENAMED, orr_mark_of(&stamp));
     }
@@ -369,9 +369,10 @@ open_hash(OrrLww *self, const OrrLwwName *name)
     OrrLwwName whole = lww_whole_key(name);
     Item head = orr_lww_read_current(self, &whole);
     int64_t expire_ms = orr_versioned_expire_ms(&head.value);
+    bool keeps_life = self->keeps_life && expire_ms > self->now.wall_ms;
 
     if (lww_has_value(&head.value) ||
-        ((has_past(&head.value) || has_recent_removal(self, &head.value)) &&
+        (!keeps_life && (has_past(&head.value) || has_recent_removal(self, &head.value)) &&
          !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
         begin_life(self, &head);
         return 0;
@@ -410,7 +411,8 @@ write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *
                        is_late_field(self, name, write.expire_ms, *hash_expire_ms);
 
         expire_ms = is_late ? *hash_expire_ms : open_hash(self, name);
-        new_expiry = hash_expire_ms != NULL && *hash_expire_ms != expire_ms;
+        new_expiry = hash_expire_ms != NULL && *hash_expire_ms != expire_ms &&
+                     !(self->keeps_life && *hash_expire_ms == 0);
     }
     if (!name->is_field && write.kind == ORR_WRITE_DELETE &&
         orr_lww_unlink(
@@ -579,8 +581,13 @@ OrrStatus
 orr_lww_write(OrrLww *lww, OrrNow now, OrrBytes key, OrrWriteKind kind, OrrBytes value,
               int64_t expire_ms)
 {
-    return take_write(lww, now, orr_lww_name(lww, key, NULL),
-                      (OrrWrite){.kind = kind, .expire_ms = expire_ms, .bytes = value}, NULL);
+    OrrStatus status;
+
+    lww->deletes_whole = kind == ORR_WRITE_DELETE;
+    status = take_write(lww, now, orr_lww_name(lww, key, NULL),
+                        (OrrWrite){.kind = kind, .expire_ms = expire_ms, .bytes = value}, NULL);
+    lww->deletes_whole = false;
+    return status;
 }
 
 OrrStatus

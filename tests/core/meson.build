@@ -102,6 +102,7 @@ core_tests = {
   'node/lww': [
     'lww_node',
     'lww_cache',
+    'lww_spread',
     'lww_fetch',
     'lww_change',
     'lww_empty_primary',
@@ -156,6 +157,8 @@ core_tests = {
   'node/clients': [
     'sessions',
     'transactions',
+    'watch',
+    'scan_cursors',
     'rewrites',
     'forward',
     'forward_copy',

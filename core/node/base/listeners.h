@@ -30,6 +30,8 @@ typedef struct OrrListener {
     void (*on_replicated)(OrrNode *node, const OrrRecord *record);
     /* Another keyspace has replaced all keys. */
     void (*on_replaced)(OrrNode *node);
+    /* A flush of another member has hidden keys, whose deletes are written later. */
+    void (*on_flush_begun)(OrrNode *node);
     void (*on_drop)(OrrNode *node, OrrDrop why, OrrBytes key);
     /* This primary's shard is about to lose these slots. */
     void (*on_slots_lost)(OrrNode *node, OrrSlotRange range);

@@ -218,6 +218,8 @@ bool orr_route_holds_write(OrrNode *node, const OrrCommand *command, uint16_t sl
                            OrrBytes key);
 /* True if data may be written now; otherwise the client is told why not. */
 bool orr_route_may_write(OrrNode *node, uint32_t flags);
+/* True if a read in this slot of the node's shard may have to wait, or go to another node. */
+bool orr_route_may_hold_read(OrrNode *node, uint16_t slot);
 
 /* client_idle.c */
 /* A client more, which may be idle one day; also when `timeout` changed. */
@@ -261,6 +263,8 @@ void orr_client_owe_command(OrrNode *node, OrrClient *client, const OrrCommand *
 void orr_client_keep_owed(OrrNode *node, OrrClient *client);
 /* Fills the first gap. True when it was the last: the answer is in node->reply. */
 bool orr_client_pay(OrrNode *node, OrrClient *client, OrrBytes bytes);
+/* Puts a pushed message behind an answer that is owed. Returns false if there is none. */
+bool orr_owed_append(OrrOwed *owed, OrrBytes bytes);
 void orr_owed_free(OrrOwed *owed);
 
 /* client_later.c; more of it in internal.h */

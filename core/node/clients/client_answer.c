@@ -134,7 +134,7 @@ orr_client_push(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *ou
         orr_reply_raw(transaction->pushed, bytes);
     } else if (client == node->clients.running || client->rest != NULL) {
         orr_reply_raw(client->rest != NULL ? client->rest : node->reply, bytes);
-    } else {
+    } else if (!orr_owed_append(client->owed, bytes)) {
         orr_effects_push(list_for(node, client->id, out), client->id, bytes);
     }
 }

@@ -47,6 +47,16 @@ orr_client_keep_owed(OrrNode *node, OrrClient *client)
     node->reply = orr_reply_new();
 }
 
+bool
+orr_owed_append(OrrOwed *owed, OrrBytes bytes)
+{
+    if (owed == NULL || owed->reply == NULL) {
+        return false;
+    }
+    orr_reply_raw(owed->reply, bytes);
+    return true;
+}
+
 static void
 fill(OrrClient *client, OrrBytes bytes)
 {

@@ -269,6 +269,16 @@ why_slot_waits(OrrNode *node, const OrrSlotView *slot, uint16_t number, bool wri
 }
 
 bool
+orr_route_may_hold_read(OrrNode *node, uint16_t slot)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+
+    return (node->transit.holds != NULL && orr_ranges_hold(node, slot) == ORR_HOLD_ALL) ||
+           (!orr_node_is_primary(node) && orr_replica_reads_doubts(node, slot)) ||
+           why_slot_waits(node, &view, slot, false) != NULL;
+}
+
+bool
 orr_route_holds_write(OrrNode *node, const OrrCommand *command, uint16_t slot, OrrBytes key)
 {
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);

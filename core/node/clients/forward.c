@@ -300,6 +300,10 @@ orr_forward_takes(OrrNode *node, const OrrCommandContext *context, OrrCommandSlo
     if (orr_whole_is_unreachable(node, context->reply)) {
         return true;
     }
+    if (context->command->field_step == 2 && context->arg_count % 2 != 0) {
+        orr_command_reply_arity(context->reply, context->command);
+        return true;
+    }
     if (hash && kind == ORR_SLOT_CROSS) {
         OrrForward *forward = forward_new(node, context, merge);
 
@@ -361,6 +365,7 @@ follow_ask(const OrrNode *node, OrrForwardPart *part)
         if (memcmp(member->address.ip, address.ip, sizeof address.ip) == 0 &&
             member->address.port == g_ascii_strtoull(colon + 1, NULL, 10)) {
             part->to = member->address;
+            part->asked_of = member->id;
             return true;
         }
     }
@@ -430,11 +435,12 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
                            (forward->asked != NULL ? ORR_FORWARD_ONLY_FIELDS : 0u) |
                            (orr_forward_prepares_write(forward) ? ORR_FORWARD_FOR_WRITE : 0u));
     move.verdict = (uint8_t)protocol;
-    if (owner != NULL) {
-        part->asked_of = owner->id;
-    } else if (!orr_id_is_none(&part->member)) {
+    if (owner == NULL && !orr_id_is_none(&part->member)) {
         fail_part(part);
         return;
+    }
+    if (owner != NULL && !part->asking) {
+        part->asked_of = owner->id;
     }
     if (part->asking ? orr_address_compare(&part->to, &orr_node_self(node)->address) == 0
                      : owner == orr_node_self(node)) {
@@ -571,7 +577,7 @@ finish(OrrNode *node, OrrForward *forward)
         if (!orr_expiry_was_late(forward, node->reply)) {
             merge(forward, node->reply);
         }
-    } else if (!orr_whole_is_refused(forward, node->reply)) {
+    } else if (!orr_whole_is_refused(node, forward, node->reply)) {
         orr_whole_go_on(node, forward);
         return false;
     }

@@ -108,12 +108,15 @@ typedef struct OrrForward {
     GPtrArray *parts;      /* of OrrForwardPart */
     GBytes *then; /* what all are told when these are answered: forward_whole.c; or NULL */
     const OrrCommand *command; /* that is this one */
-    uint16_t slot;             /* of its keys */
-    OrrAsked *asked;           /* no client's, but this node's own: forward_expiry.c; or NULL */
+    uint16_t slot;             /* of its first key */
+    uint16_t target_slot;
+    bool overwrites; /* It replaces a target that exists. */
+    bool has_string; /* It is a RESTORE of a string. */
+    OrrAsked *asked; /* no client's, but this node's own: forward_expiry.c; or NULL */
 } OrrForward;
 
 /* COPY, RESTORE and RENAME first ask in these groups whether their keys exist. */
-enum { ORR_PARTS_OF_TYPE = 0, ORR_PARTS_OF_SOURCE = 1, ORR_PARTS_OF_TARGET = 2 };
+enum { ORR_PARTS_OF_SOURCE = 1, ORR_PARTS_OF_TARGET = 2 };
 
 /* True while the parts only read, and a write will follow from their answers. */
 static inline bool
@@ -166,7 +169,7 @@ bool orr_forward_is_guest(const OrrNode *node, const struct OrrClient *client);
 bool orr_whole_takes(const OrrCommand *command);
 void orr_whole_plan(const OrrNode *node, OrrForward *forward, const OrrCommandContext *context);
 /* All questions are answered. True: the client is told why it cannot be. */
-bool orr_whole_is_refused(const OrrForward *forward, OrrReply *reply);
+bool orr_whole_is_refused(const OrrNode *node, const OrrForward *forward, OrrReply *reply);
 void orr_whole_go_on(const OrrNode *node, OrrForward *forward);
 /* This node's part of it. */
 void orr_whole_run(OrrNode *node, struct OrrClient *guest, const OrrPipelined *item);

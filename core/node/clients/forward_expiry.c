@@ -8,7 +8,7 @@
  *                            and tells itself:  PEXPIREAT users <the greatest> NX
  *
  * The client does not wait for that. Where the hash was deleted meanwhile and made anew, the
- * answer is about another one, and counts for nothing.
+ * answer is about another one, so the node asks again.
  *
  * Under lww another member of a shard may add a field meanwhile, with the old deadline. So a
  * change of the expiry goes to all members, and the client gets an error if one is missing.
@@ -126,6 +126,20 @@ hash_of(OrrBytes key)
     return GUINT_TO_POINTER((guint)orr_xxh3(key, 0));
 }
 
+/* Finds the first part of the hash that has not expired. */
+static bool
+find_live_part(const OrrNode *node, OrrBytes key, OrrValue *part)
+{
+    for (uint32_t slot = orr_keyspace_next_part(node->keyspace, key, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_keyspace_next_part(node->keyspace, key, slot + 1)) {
+        if (orr_keyspace_get(node->keyspace, (uint16_t)slot, key, node->context.cluster_ms,
+                             part) == ORR_OK) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
 orr_expiry_is_open(const OrrNode *node, const OrrRecord *record)
 {
@@ -135,7 +149,7 @@ orr_expiry_is_open(const OrrNode *node, const OrrRecord *record)
     return record->kind == ORR_RECORD_HASH_FIELD && record->expire_ms == ORR_EXPIRE_NEVER &&
            settings->hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
            settings->spread_commands == ORR_SPREAD_GATHER &&
-           (orr_keyspace_next_part(node->keyspace, record->key, 0) == ORR_SLOT_COUNT ||
+           (!find_live_part(node, record->key, &(OrrValue){0}) ||
             (expiries != NULL &&
              g_hash_table_contains(expiries->unasked, hash_of(record->key))));
 }
@@ -219,15 +233,12 @@ orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key)
 static bool
 choose_other_part(const OrrNode *node, OrrAsked *asked)
 {
-    uint32_t slot = orr_keyspace_next_part(node->keyspace, key_of(asked), 0);
     OrrValue value;
 
-    if (slot == ORR_SLOT_COUNT ||
-        orr_keyspace_get(node->keyspace, (uint16_t)slot, key_of(asked), ORR_ANY_TIME, &value) !=
-            ORR_OK) {
+    if (!find_live_part(node, key_of(asked), &value)) {
         return false;
     }
-    asked->slot = (uint16_t)slot;
+    asked->slot = value.slot;
     asked->version = value.version;
     return value.expire_ms == ORR_EXPIRE_NEVER;
 }
@@ -247,11 +258,9 @@ apply(OrrNode *node, OrrAsked *asked, int64_t expire_ms, int64_t wall_ahead_ms)
     const void *data;
 
     if (orr_keyspace_get(node->keyspace, asked->slot, args[1], ORR_ANY_TIME, &value) !=
-        ORR_OK) {
+            ORR_OK ||
+        value.version != asked->version) {
         return !choose_other_part(node, asked);
-    }
-    if (value.version != asked->version) {
-        return true;
     }
     words = orr_forward_encode(args, G_N_ELEMENTS(args));
     data = g_bytes_get_data(words, &size);

@@ -1,7 +1,7 @@
 /* forward_whole.c - COPY and RESTORE of a hash that is spread by field: each node does its
  * part, since a field stays in its slot whatever its hash is called.
  *
- *     all nodes: EXISTS from, EXISTS to      then, if they are as they must be,
+ *     all nodes: TYPE from, TYPE to          then, if they are as they must be,
  *     all nodes: COPY from to                each on what it has, in one write
  *
  * Between nodes there is a moment in which some have done it and some have not, and a node that
@@ -10,6 +10,7 @@
  * what has the new name already. So it asks, too, and is then done for strings only. */
 #include "node/clients/forward.h"
 
+#include "data/rdb.h"
 #include "node/clients/client.h"
 #include "node/clients/command_util.h"
 #include "node/moves/keys/move.h"
@@ -43,48 +44,85 @@ says_replace(const OrrCommandContext *context, size_t from)
 }
 
 static bool
-have_one_owner(const OrrNode *node, OrrBytes first, OrrBytes second)
+have_one_owner(const OrrNode *node, uint16_t first, uint16_t second)
 {
-    OrrSlotView view = orr_slotmap_get(node->context.slotmap, orr_slot_of_key(first));
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, first);
 
-    return orr_slot_of_key(first) == orr_slot_of_key(second) ||
-           orr_slotmap_owns(node->context.slotmap, orr_slot_of_key(second), &view.shard);
+    return first == second || orr_slotmap_owns(node->context.slotmap, second, &view.shard);
 }
 
 void
 orr_whole_plan(const OrrNode *node, OrrForward *forward, const OrrCommandContext *context)
 {
+    const OrrBytes *args = context->args;
     bool copies = context->command->last_key == 2;
-    bool overwrites =
-        strcmp(context->command->name, "rename") == 0 || says_replace(context, copies ? 3 : 4);
-    OrrBytes question[2] = {orr_bytes_of_string("EXISTS"), context->args[1]};
+    OrrBytes question[2] = {orr_bytes_of_string("TYPE"), args[1]};
 
-    forward->then = orr_forward_encode(context->args, context->arg_count);
+    forward->then = orr_forward_encode(args, context->arg_count);
     forward->command = context->command;
-    forward->slot = context->slot;
-    /* A string lives in the slot of its name, so its node cannot copy it to another shard. */
-    if (copies && !renames(context->command) &&
-        !have_one_owner(node, context->args[1], context->args[2])) {
-        OrrBytes type[2] = {orr_bytes_of_string("TYPE"), context->args[1]};
-
-        orr_forward_add_shards(node, forward, type, 2, ORR_PARTS_OF_TYPE);
-    }
+    forward->slot = orr_slot_of_key(args[1]);
+    forward->target_slot = orr_slot_of_key(args[copies ? 2 : 1]);
+    forward->overwrites =
+        strcmp(context->command->name, "rename") == 0 || says_replace(context, copies ? 3 : 4);
+    forward->has_string = !copies && args[3].size > 0 && args[3].data[0] == ORR_RDB_STRING;
     if (copies) {
         orr_forward_add_shards(node, forward, question, 2, ORR_PARTS_OF_SOURCE);
     }
-    question[1] = context->args[copies ? 2 : 1];
-    if (!overwrites) {
+    question[1] = args[copies ? 2 : 1];
+    if (!forward->overwrites ||
+        (copies && !renames(context->command) && forward->slot == forward->target_slot)) {
         orr_forward_add_shards(node, forward, question, 2, ORR_PARTS_OF_TARGET);
     } else if (!copies) {
         orr_whole_go_on(node, forward); /* nothing is to be asked */
     }
 }
 
+static bool
+has_type(const OrrForward *forward, unsigned group, const char *answer)
+{
+    for (guint i = 0; i < forward->parts->len; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (part->group == group &&
+            orr_bytes_equal(orr_bytes(part->answer->data, part->answer->len),
+                            orr_bytes_of_string(answer))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+has_hash(const OrrForward *forward, unsigned group)
+{
+    return has_type(forward, group, "+hash\r\n");
+}
+
+static bool
+has_key(const OrrForward *forward, unsigned group)
+{
+    return has_hash(forward, group) || has_type(forward, group, "+string\r\n");
+}
+
+/* The owner of the slot runs such a command as any other, and so checks its keys again. */
+static bool
+concerns_one_slot(const OrrForward *forward)
+{
+    if (forward->command->last_key == 1) {
+        return forward->has_string && !forward->overwrites;
+    }
+    return renames(forward->command) ||
+           (forward->slot == forward->target_slot && !has_hash(forward, ORR_PARTS_OF_SOURCE) &&
+            !has_hash(forward, ORR_PARTS_OF_TARGET));
+}
+
 void
 orr_whole_go_on(const OrrNode *node, OrrForward *forward)
 {
+    bool has_one_part = concerns_one_slot(forward);
+
     g_ptr_array_set_size(forward->parts, 0);
-    if (renames(forward->command)) {
+    if (has_one_part) {
         orr_forward_add_words(forward, forward->then, 0)->slot = forward->slot;
     } else {
         orr_forward_add_shards_of(node, forward, forward->then, 0);
@@ -95,31 +133,29 @@ orr_whole_go_on(const OrrNode *node, OrrForward *forward)
 }
 
 bool
-orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
+orr_whole_is_refused(const OrrNode *node, const OrrForward *forward, OrrReply *reply)
 {
-    bool there[3] = {false};
+    bool has_source = has_key(forward, ORR_PARTS_OF_SOURCE);
+    bool is_busy = !forward->overwrites && has_key(forward, ORR_PARTS_OF_TARGET);
 
     for (guint i = 0; i < forward->parts->len; i++) {
-        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
-        OrrBytes answer = orr_bytes(part->answer->data, part->answer->len);
+        const GByteArray *answer =
+            ((const OrrForwardPart *)g_ptr_array_index(forward->parts, i))->answer;
 
-        if (orr_bytes_equal(answer, orr_bytes_of_string("+string\r\n"))) {
-            orr_reply_error(reply, ORR_ERROR_CROSSSLOT);
+        if (answer->len == 0 || answer->data[0] != '+') {
+            orr_reply_raw(reply, orr_bytes(answer->data, answer->len));
             return true;
         }
-        if (answer.size == 0 ||
-            answer.data[0] != (part->group == ORR_PARTS_OF_TYPE ? '+' : ':')) {
-            orr_reply_raw(reply, answer);
-            return true;
-        }
-        there[part->group] |= part->answer->data[1] != '0';
     }
-    if (renames(forward->command) && !there[ORR_PARTS_OF_SOURCE]) {
+    /* A string lives in the slot of its name, so its node cannot copy it to another shard. */
+    if (!renames(forward->command) && has_type(forward, ORR_PARTS_OF_SOURCE, "+string\r\n") &&
+        !have_one_owner(node, forward->slot, forward->target_slot)) {
+        orr_reply_error(reply, ORR_ERROR_CROSSSLOT);
+    } else if (renames(forward->command) && !has_source) {
         orr_reply_error(reply, ORR_ERROR_NO_KEY);
-    } else if (forward->command->last_key == 2 &&
-               (!there[ORR_PARTS_OF_SOURCE] || there[ORR_PARTS_OF_TARGET])) {
+    } else if (forward->command->last_key == 2 && (!has_source || is_busy)) {
         orr_reply_integer(reply, 0);
-    } else if (there[ORR_PARTS_OF_TARGET]) {
+    } else if (is_busy) {
         orr_reply_error(reply, "BUSYKEY Target key name already exists.");
     }
     return orr_reply_size(reply) > 0;

@@ -65,6 +65,7 @@ static const OrrListener LISTENER = {
     .on_write = note_write,
     .on_replicated = note_write,
     .on_replaced = note_replaced,
+    .on_flush_begun = note_replaced,
 };
 
 static OrrTracking *

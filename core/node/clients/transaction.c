@@ -11,6 +11,7 @@
 
 typedef struct OrrWatched {
     uint16_t slot;
+    bool was_absent;   /* from that slot */
     uint32_t openings; /* of the slot then */
     uint64_t slot_version;
     OrrVersion version; /* of the key then; 0: it was not there */
@@ -103,8 +104,10 @@ note_replaced(OrrNode *node)
     }
 }
 
-static const OrrListener LISTENER = {
-    .on_write = note_write, .on_replicated = note_write, .on_replaced = note_replaced};
+static const OrrListener LISTENER = {.on_write = note_write,
+                                     .on_replicated = note_write,
+                                     .on_replaced = note_replaced,
+                                     .on_flush_begun = note_replaced};
 
 static void
 remove_watcher(OrrNode *node, OrrClient *client)
@@ -240,14 +243,32 @@ orr_transactions_watched(const OrrNode *node)
     return g_hash_table_size(all);
 }
 
-static OrrVersion
-version_now(OrrCommandContext *context, uint16_t slot, OrrBytes key)
+/* Returns the first slot at or after `from` that may have the key or a part of it. */
+static uint32_t
+next_slot(const OrrCommandContext *context, const OrrWatched *watched, uint32_t from)
 {
+    uint32_t own = watched->slot >= from ? watched->slot : ORR_SLOT_COUNT;
+
+    return orr_hashes_are_spread(context)
+               ? MIN(own, orr_keyspace_next_part(context->keyspace, watched->key, from))
+               : own;
+}
+
+/* A spread hash has the sum of the versions of its parts, which falls when one goes. */
+static OrrVersion
+version_now(const OrrCommandContext *context, const OrrWatched *watched)
+{
+    OrrVersion sum = 0;
     OrrValue value;
 
-    return orr_keyspace_get(context->keyspace, slot, key, context->wall_ms, &value) == ORR_OK
-               ? value.version
-               : 0;
+    for (uint32_t slot = next_slot(context, watched, 0); slot < ORR_SLOT_COUNT;
+         slot = next_slot(context, watched, slot + 1)) {
+        if (orr_keyspace_get(context->keyspace, (uint16_t)slot, watched->key, context->wall_ms,
+                             &value) == ORR_OK) {
+            sum += value.version;
+        }
+    }
+    return sum;
 }
 
 static bool
@@ -266,7 +287,8 @@ watch(OrrCommandContext *context, OrrTransaction *transaction, OrrBytes key)
     uint8_t *room = (uint8_t *)(watched + 1);
 
     watched->slot = orr_key_slot(context, key);
-    watched->version = version_now(context, watched->slot, key);
+    watched->was_absent = orr_keyspace_get(context->keyspace, watched->slot, key,
+                                           context->wall_ms, &(OrrValue){0}) != ORR_OK;
     watched->openings = node->transit.openings[watched->slot % ORR_OPENING_GROUPS];
     watched->slot_version = orr_slotmap_get(node->context.slotmap, watched->slot).version;
     watched->since_ms = context->wall_ms;
@@ -275,6 +297,7 @@ watch(OrrCommandContext *context, OrrTransaction *transaction, OrrBytes key)
         memcpy(room, key.data, key.size);
     }
     watched->key = orr_bytes(room, key.size);
+    watched->version = version_now(context, watched);
     (void)g_hash_table_add(transaction->watched, watched);
 }
 
@@ -346,7 +369,7 @@ may_have_been_elsewhere(const OrrNode *node, const OrrWatched *watched)
 {
     uint16_t slot = watched->slot;
 
-    return watched->version == 0 &&
+    return watched->was_absent &&
            (watched->slot_version != orr_slotmap_get(node->context.slotmap, slot).version ||
             watched->openings != node->transit.openings[slot % ORR_OPENING_GROUPS] ||
             (node->transit.of_slot(node, slot) & ORR_TRANSIT_LEAVES) != 0);
@@ -376,11 +399,14 @@ has_lost_field(const OrrCommandContext *context, const OrrWatched *watched)
     ExpirySearch search = {watched->since_ms, context->wall_ms, false};
     OrrValue hash;
 
-    if (orr_keyspace_get(context->keyspace, watched->slot, watched->key, context->wall_ms,
-                         &hash) == ORR_OK &&
-        hash.fields_expire && hash.field_count <= CHECKED_FIELDS_MAX) {
-        (void)orr_keyspace_scan_fields(context->keyspace, watched->slot, watched->key, 0,
-                                       SIZE_MAX, find_expired, &search);
+    for (uint32_t slot = next_slot(context, watched, 0); slot < ORR_SLOT_COUNT;
+         slot = next_slot(context, watched, slot + 1)) {
+        if (orr_keyspace_get(context->keyspace, (uint16_t)slot, watched->key, context->wall_ms,
+                             &hash) == ORR_OK &&
+            hash.fields_expire && hash.field_count <= CHECKED_FIELDS_MAX) {
+            (void)orr_keyspace_scan_fields(context->keyspace, (uint16_t)slot, watched->key, 0,
+                                           SIZE_MAX, find_expired, &search);
+        }
     }
     return search.is_found;
 }
@@ -398,7 +424,7 @@ was_touched(OrrCommandContext *context, const OrrTransaction *transaction)
     while (g_hash_table_iter_next(&iter, &key, NULL)) {
         const OrrWatched *watched = key;
 
-        if (version_now(context, watched->slot, watched->key) != watched->version ||
+        if (version_now(context, watched) != watched->version ||
             has_lost_field(context, watched) ||
             may_have_been_elsewhere(orr_command_node(context), watched)) {
             return true;

@@ -1,5 +1,6 @@
 /* command_scan.c - lists of keys: SCAN, KEYS, RANDOMKEY and DBSIZE for this node, CLUSTERSCAN
  * for the cluster. */
+#include "node/clients/client.h"
 #include "node/commands/command.h"
 #include "node/commands/command_cluster.h"
 #include "node/commands/slot_cursor.h"
@@ -138,11 +139,11 @@ slot_option(OrrCommandContext *context, uint32_t *slot)
     return true;
 }
 
-/* Scans on through the slots of this shard. True: it has reached a slot of another shard. */
+/* Scans on through the slots of this shard. Returns true at a slot that it may not serve. */
 static bool
 scan_slots(OrrCommandContext *context, bool one_slot, OrrSlotCursor *cursor, Listing *listing)
 {
-    const OrrNode *node = orr_command_node(context);
+    OrrNode *node = orr_command_node(context);
     size_t count = listing->options.count;
 
     do {
@@ -155,7 +156,8 @@ scan_slots(OrrCommandContext *context, bool one_slot, OrrSlotCursor *cursor, Lis
         do {
             cursor->slot = one_slot ? ORR_SLOT_COUNT : cursor->slot + 1;
             if (cursor->slot == ORR_SLOT_COUNT ||
-                !orr_node_owns(node, (uint16_t)cursor->slot)) {
+                !orr_node_owns(node, (uint16_t)cursor->slot) ||
+                orr_route_may_hold_read(node, (uint16_t)cursor->slot)) {
                 return true;
             }
         } while (orr_keyspace_count_slot(context->keyspace, (uint16_t)cursor->slot) == 0);

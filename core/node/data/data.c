@@ -1,5 +1,6 @@
 /* data.c - the data of a node as a whole: its keyspace and its replication. See write.h. */
 #include "base/like.h"
+#include "data/keyspace_seed.h"
 #include "data/log_node.h"
 #include "data/replication_node.h"
 #include "node/data/copies.h"
@@ -179,9 +180,9 @@ orr_node_set_compression(OrrNode *node)
 }
 
 void
-orr_node_make_keyspace(OrrNode *node)
+orr_node_make_keyspace(OrrNode *node, uint64_t seed)
 {
-    node->keyspace = orr_keyspace_new(orr_rng_next(&node->context.rng));
+    node->keyspace = orr_keyspace_new(seed);
     orr_keyspace_set_piece_size(node->keyspace, node->config.settings.piece_size);
     if (node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
         orr_keyspace_note_parts(node->keyspace);
@@ -192,7 +193,7 @@ void
 orr_node_empty_keyspace(OrrNode *node)
 {
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
-    orr_node_make_keyspace(node);
+    orr_node_make_keyspace(node, orr_keyspace_seed(node->keyspace)); /* Cursors stay valid. */
     ORR_TELL_LISTENERS(on_replaced, node);
     node->data.save.due = false;
     orr_node_promise_nothing(node);

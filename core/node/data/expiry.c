@@ -76,7 +76,7 @@ pause_between(const OrrNode *node)
 static bool
 has_some(const OrrNode *node)
 {
-    return orr_node_may_write(node) && !node->expiry.off &&
+    return (orr_node_may_write(node) || node->era.kind->merges) && !node->expiry.off &&
            !node->config.settings.import_mode &&
            !orr_cluster_clock_is_in_doubt(&node->context, node->now.mono_ns) &&
            orr_keyspace_count_expiring(node->keyspace) +

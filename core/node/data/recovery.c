@@ -71,7 +71,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
 {
     OrrLogRecoverySink sink = {node, recover_meta, recover_records};
 
-    orr_node_make_keyspace(node);
+    orr_node_make_keyspace(node, orr_rng_next(&node->context.rng));
     orr_node_new_replication(node);
     orr_node_size_backlog(node);
     node->data.save.last_s = node->now.wall_ms / 1000;

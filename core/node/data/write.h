@@ -61,7 +61,7 @@ typedef struct OrrDataState {
 void orr_node_data_begin(OrrNode *node);
 void orr_node_data_free(OrrNode *node);
 
-void orr_node_make_keyspace(OrrNode *node);
+void orr_node_make_keyspace(OrrNode *node, uint64_t seed);
 /* The backlog gets its full size as soon as the shard has another member. */
 void orr_node_size_backlog(OrrNode *node);
 

@@ -225,6 +225,15 @@ deletes_old_name(const OrrCommandContext *context, const OrrRecord *record)
            orr_bytes_equal(record->key, context->args[1]);
 }
 
+/* RENAME and the commands for strings leave a spread hash of the same name. */
+static bool
+deletes_whole(const OrrCommandContext *context, const OrrRecord *record)
+{
+    return record->kind == ORR_RECORD_DELETE &&
+           (context->part || orr_forward_deletes(context->command) ||
+            strstr(context->command->name, "expire") != NULL);
+}
+
 static void
 write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *record)
 {
@@ -236,7 +245,9 @@ write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *r
     orr_lww_set_unlinking(node->lww.machine,
                           unlinks && !orr_transaction_is_running(context->client));
     orr_lww_set_renaming(node->lww.machine, deletes_old_name(context, record));
+    orr_lww_set_deleting_whole(node->lww.machine, deletes_whole(context, record));
     orr_node_lww_write(node, record);
+    orr_lww_set_deleting_whole(node->lww.machine, false);
     orr_lww_set_renaming(node->lww.machine, false);
     orr_lww_set_unlinking(node->lww.machine, false);
 }
@@ -269,6 +280,11 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
         write_record(node, context, record);
         orr_node_lww_flush_evicted(node);
         return;
+    }
+    /* A transaction cannot fetch another field after it has deleted the last one here. */
+    if (record->kind == ORR_RECORD_DELETE_FIELD && orr_hashes_are_spread(context) &&
+        orr_transaction_is_running(context->client)) {
+        orr_lww_set_keeping_life(node->lww.machine, orr_lww_has_evicted(node->lww.machine));
     }
     if (replaces_evicted(node, context, record)) {
         write_record(
@@ -354,6 +370,9 @@ orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
     } else if (is_named(context, "cluster|flushslot") &&
                orr_reply_since(context->reply, at).data[0] != '-') {
         flush_expired(node, context->slot);
+    }
+    if (!orr_transaction_is_running(context->client) && orr_node_lww(node) != NULL) {
+        orr_lww_set_keeping_life(node->lww.machine, false);
     }
     failure = orr_node_lww_take_failure(node);
     if (failure != NULL) {

@@ -249,6 +249,9 @@ orr_reads_ask_mates(OrrNode *node, uint64_t client, OrrBytes question, uint8_t f
     const GArray *mates = node->lww.inside->mates;
     uint64_t round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
 
+    if ((flags & ORR_LWW_ONE_FIELD) != 0 && (flags & ORR_LWW_FOR_WRITE) != 0) {
+        orr_node_lww_flush(node); /* A mate must not offer a field that is deleted here. */
+    }
     for (guint i = 0; i < mates->len; i++) {
         orr_node_lww_send(
             node, &g_array_index(mates, OrrLwwMate, i).id, ORR_MESSAGE_LWW_READ,
@@ -271,21 +274,55 @@ ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8
     g_byte_array_set_size(reads->missing, 0);
 }
 
+static bool
+names_one_field(const OrrCommand *command)
+{
+    return command->field > 0 && command->field_step == 0;
+}
+
+/* Returns false if the question has no room. */
+static bool
+add_read(GByteArray *body, const OrrCommand *command, const OrrBytes *args, size_t count,
+         bool one_field)
+{
+    g_autofree size_t *words = g_new(size_t, count);
+    size_t keys = orr_command_keys(command, args, count, words, count);
+    bool fit = true;
+
+    for (size_t i = 0; i < keys && fit; i++) {
+        fit = orr_reads_put_sized(body, args[words[i]]);
+    }
+    return fit && keys > 0 && (!one_field || orr_reads_put_sized(body, args[command->field]));
+}
+
+static bool
+is_read(const OrrCommand *command)
+{
+    return (command->flags & ORR_COMMAND_READONLY) != 0;
+}
+
+/* EXEC asks for the keys of all reads in its queue. */
 static void
 ask_for_read(OrrNode *node, const OrrCommandContext *context)
 {
-    g_autofree size_t *words = g_new(size_t, context->arg_count);
-    size_t count = orr_command_keys(context->command, context->args, context->arg_count, words,
-                                    context->arg_count);
+    const OrrClient *client = context->client;
+    const GPtrArray *queue = is_read(context->command) ? NULL : client->transaction->queue;
     g_autoptr(GByteArray) body = g_byte_array_new();
-    bool one_field = context->command->field > 0 && context->command->field_step == 0;
-    bool fit = true;
+    bool one_field = queue != NULL || names_one_field(context->command);
+    bool fit = queue != NULL ||
+               add_read(body, context->command, context->args, context->arg_count, one_field);
 
-    for (size_t i = 0; i < count && fit; i++) {
-        fit = orr_reads_put_sized(body, context->args[words[i]]);
+    for (guint i = 0; queue != NULL && i < queue->len; i++) {
+        const OrrCommand *command = ((OrrQueued *)g_ptr_array_index(queue, i))->command;
+
+        one_field &= !is_read(command) || names_one_field(command);
     }
-    fit = fit &&
-          (!one_field || orr_reads_put_sized(body, context->args[context->command->field]));
+    for (guint i = 0; queue != NULL && i < queue->len && fit; i++) {
+        const OrrQueued *queued = g_ptr_array_index(queue, i);
+
+        fit = !is_read(queued->command) ||
+              add_read(body, queued->command, queued->args, queued->arg_count, one_field);
+    }
     ask_mates(node, context->client, fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY, one_field,
               0);
 }
@@ -441,11 +478,16 @@ has_writes(const OrrNode *node, GByteArray *token)
 static guint
 answers_needed(const OrrNode *node, const OrrCommandContext *context)
 {
-    OrrReadLevel level = orr_reads_level(node, context->client);
+    const OrrClient *client = context->client;
+    OrrReadLevel level = orr_reads_level(node, client);
     guint mates = node->lww.inside->mates->len;
 
-    if (level == ORR_READ_LOCAL || (context->command->flags & ORR_COMMAND_READONLY) == 0) {
+    if (level == ORR_READ_LOCAL ||
+        (orr_transaction_flags(client, context->command) & ORR_COMMAND_READONLY) == 0) {
         return 0;
+    }
+    if (client->park_until != 0 && client->reads != NULL && client->reads->asked != NULL) {
+        return 0; /* EXEC has had the answers for its reads, and now fetches for its writes. */
     }
     return level == ORR_READ_ALL ? mates : (mates + 1) / 2;
 }
@@ -591,13 +633,16 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     if (orr_forward_is_guest(node, client)) {
         return absent == NULL || orr_forwarded_fetch_admit(node, absent);
     }
-    if (absent == NULL && !evicted.has_part &&
-        ((needed == 0 && client->reads == NULL) ||
+    if (absent == NULL && !evicted.has_part && needed == 0 &&
+        (client->reads == NULL ||
          (context->command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_WRITE)) == 0)) {
         return true;
     }
     reads = present_reads(node, client);
     error = find_obstacle(node, context, needed, evicted.has_part);
+    if (needed > 0 && error != NULL) {
+        g_clear_pointer(&absent, g_byte_array_unref);
+    }
     fetches_more = absent != NULL && fetch_evicted(node, client, &evicted);
     if (absent != NULL && has_early_versions(node, reads)) {
         error = "TRYAGAIN Another member has renamed the key, and the new name has not arrived";

@@ -85,29 +85,61 @@ check_keys(const OrrNode *node, const OrrCommand *command, const OrrBytes *args,
 }
 
 static void
-check_spread_fields(const OrrNode *node, const OrrCommandContext *context, OrrEvicted *evicted)
+check_spread_fields(const OrrNode *node, const OrrCommand *command, const OrrBytes *args,
+                    size_t count, OrrEvicted *evicted)
 {
-    const OrrCommand *command = context->command;
-    size_t step = command->field_step > 0 ? (size_t)command->field_step : context->arg_count;
+    size_t step = command->field_step > 0 ? (size_t)command->field_step : count;
     size_t first = command->field > 0 ? (size_t)command->field : 4;
     OrrValue value;
 
-    while (command->field == ORR_FIELDS_NAMED && first < context->arg_count &&
-           !orr_arg_is(context->args[first - 2], "fields")) {
+    while (command->field == ORR_FIELDS_NAMED && first < count &&
+           !orr_arg_is(args[first - 2], "fields")) {
         first++;
     }
     evicted->one_field = true;
-    for (size_t i = first; i < context->arg_count; i += step) {
-        if (orr_keyspace_get_field(node->keyspace, orr_slot_of_key(context->args[i]),
-                                   context->args[1], context->args[i], ORR_ANY_TIME,
-                                   &value) != ORR_OK) {
-            (void)add_absent(evicted, context->args[1]);
-            (void)add_absent(evicted, context->args[i]);
+    for (size_t i = first; i < count; i += step) {
+        if (orr_keyspace_get_field(node->keyspace, orr_slot_of_key(args[i]), args[1], args[i],
+                                   node->context.cluster_ms, &value) != ORR_OK) {
+            (void)add_absent(evicted, args[1]);
+            (void)add_absent(evicted, args[i]);
         }
     }
 }
 
-/* A transaction fetches its keys at EXEC, but spread fields when their commands are queued. */
+static bool
+writes_fields(const OrrCommand *command)
+{
+    return command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0;
+}
+
+static void
+check_queue(const OrrNode *node, const GPtrArray *queue, bool spread, OrrEvicted *evicted)
+{
+    g_autoptr(GHashTable) asked =
+        g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
+
+    for (guint i = 0; i < queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(queue, i);
+
+        if (!spread || queued->command->field == 0) {
+            check_keys(node, queued->command, queued->args, queued->arg_count, asked, evicted);
+        }
+    }
+    if (!spread || evicted->absent != NULL) {
+        return;
+    }
+    for (guint i = 0; i < queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(queue, i);
+
+        if (writes_fields(queued->command)) {
+            check_spread_fields(node, queued->command, queued->args, queued->arg_count,
+                                evicted);
+        }
+    }
+}
+
+/* A transaction fetches its keys at EXEC. One question names either keys or spread fields, so
+ * it also fetches these when their commands are queued. */
 OrrEvicted
 orr_evicted_find(const OrrNode *node, const OrrCommandContext *context)
 {
@@ -119,24 +151,14 @@ orr_evicted_find(const OrrNode *node, const OrrCommandContext *context)
     if (!orr_lww_has_evicted(node->lww.machine) && node->lww.inside->cache.due.length == 0) {
         return evicted;
     }
-    if (spread && command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0) {
-        check_spread_fields(node, context, &evicted);
+    if (spread && writes_fields(command)) {
+        check_spread_fields(node, command, context->args, context->arg_count, &evicted);
     } else if (orr_forward_is_guest(node, client)) {
         return evicted;
     } else if (!orr_transaction_is_open(client)) {
         check_keys(node, command, context->args, context->arg_count, NULL, &evicted);
     } else if (orr_transaction_is_exec(command)) {
-        g_autoptr(GHashTable) asked = g_hash_table_new_full(
-            g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
-
-        for (guint i = 0; i < client->transaction->queue->len; i++) {
-            const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
-
-            if (!spread || queued->command->field == 0) {
-                check_keys(node, queued->command, queued->args, queued->arg_count, asked,
-                           &evicted);
-            }
-        }
+        check_queue(node, client->transaction->queue, spread, &evicted);
     }
     return evicted;
 }

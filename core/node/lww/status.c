@@ -111,6 +111,9 @@ follow_flush(OrrNode *node, OrrLwwMate *mate, OrrBytes flushed)
         mate->told_incarnation = 0;
         node->frames.malformed +=
             orr_lww_remove_seen(node->lww.machine, orr_node_lww_now(node), flushed) != ORR_OK;
+        if (orr_lww_is_purging(node->lww.machine)) {
+            ORR_TELL_LISTENERS(on_flush_begun, node);
+        }
         mate->flush_rest = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
         mate->has_flush_rest = true;
     }

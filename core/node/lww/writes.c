@@ -173,7 +173,8 @@ orr_node_lww_add(OrrNode *node, const OrrRecord *record, int64_t by)
     }
     note_status(node, orr_lww_add_field(machine, now, record->key, record->field, by));
     /* a new part of a hash that is spread by field expires with the other parts */
-    if (orr_keyspace_get(node->keyspace, record->slot, record->key, now.wall_ms, &hash) ==
+    if (record->expire_ms != ORR_EXPIRE_NEVER &&
+        orr_keyspace_get(node->keyspace, record->slot, record->key, now.wall_ms, &hash) ==
             ORR_OK &&
         hash.expire_ms != record->expire_ms) {
         orr_node_lww_write(node, &(OrrRecord){.kind = ORR_RECORD_EXPIRE,

@@ -1,4 +1,4 @@
-/* COPY and RESTORE of a spread hash meet a slot that moves key by key. */
+/* Commands with several parts meet other clients, and slots that move key by key. */
 #include "spread_rig.h"
 
 static char *
@@ -135,7 +135,71 @@ test_a_copy_goes_on_when_the_slot_is_closed(void)
     box_free(box);
 }
 
+/* Another client writes while the shards are asked whether the keys exist. */
+static void
+test_a_copy_of_a_string_is_atomic(void)
+{
+    static const char *const CASES[][5] = {
+        {"SET {b}to old", "COPY {b}from {b}to REPLACE", "GETDEL {b}from", ":0\r\n", "old"},
+        {"PING", "COPY {b}from {b}to", "SET {b}to own NX", ":0\r\n", "own"},
+        {"PING", "RESTORE {b}to 0 ", "SET {b}to own NX", "-BUSYKEY", "own"},
+        {"HSET {b}to {a} 1", "COPY {b}from {b}to REPLACE", "PING", ":1\r\n", "new"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(CASES); i++) {
+        Box *box = rig(ORR_SPREAD_GATHER);
+        g_autofree char *value = g_strdup_printf("$3\r\n%s\r\n", CASES[i][4]);
+        g_autofree char *payload = NULL;
+        g_autofree char *line = NULL;
+
+        T_STR_EQ(ask(box, 0, "SET {b}from new"), "+OK\r\n");
+        payload = dumped(box, "{b}from");
+        line = g_strconcat(CASES[i][1], CASES[i][1][0] == 'R' ? payload : "", NULL);
+        (void)ask(box, 0, CASES[i][0]);
+        T_STR_EQ(box_command(box, 0, line), "");
+        (void)box_command(box, 0, CASES[i][2]);
+        g_string_truncate(box->reply, 0);
+        box_run(box, ORR_NS_PER_S);
+
+        T_TRUE(g_str_has_prefix(box->reply->str, CASES[i][3]));
+        T_STR_EQ(ask(box, 0, "GET {b}to"), value);
+        T_STR_EQ(ask(box, 0, "HGET {b}to {a}"), "$-1\r\n");
+        box_free(box);
+    }
+}
+
+static void
+test_wait_does_not_confirm_a_write_after_ask(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+    g_autofree char *importing = setslot_of_b(box, "IMPORTING", 0);
+    g_autofree char *migrating = setslot_of_b(box, "MIGRATING", 1);
+
+    T_STR_EQ(ask(box, 1, importing), "+OK\r\n");
+    T_STR_EQ(ask(box, 0, migrating), "+OK\r\n");
+    box_run(box, ORR_NS_PER_S);
+    (void)box_command(box, 0, "HSET h {b} 1 f 2\r\nWAIT 1 100");
+    box_run(box, ORR_NS_PER_S);
+
+    T_TRUE(g_str_has_prefix(box->reply->str, ":2\r\n-ERR WAIT cannot confirm"));
+    box_free(box);
+}
+
+static void
+test_a_field_without_a_value_is_refused(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "HSET h a 1 b"),
+             "-ERR wrong number of arguments for 'hset' command\r\n");
+    T_STR_EQ(ask(box, 0, "HLEN h"), ":0\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_field_without_a_value_is_refused),
+    TEST(test_a_copy_of_a_string_is_atomic),
+    TEST(test_wait_does_not_confirm_a_write_after_ask),
     TEST(test_a_restore_waits_while_a_slot_is_given_away),
     TEST(test_a_copy_replaces_a_part_that_moves),
     TEST(test_the_source_makes_no_second_copy_of_a_part),

@@ -45,8 +45,10 @@ test_copy_revives_no_expired_field(void)
 static void
 test_the_first_fields_of_a_shard_get_the_expiry(void)
 {
-    static const char *const CASES[] = {"HSET h {b}1 1\r\nHSET h {c}2 1\r\nHDEL h {b}1",
-                                        "HSET h {b}1 1\r\nCLIENT PAUSE 500 WRITE"};
+    static const char *const CASES[] = {
+        "HSET h {b}1 1\r\nHSET h {c}2 1\r\nHDEL h {b}1",
+        "HSET h {b}1 1\r\nHSET h {c}2 1\r\nHDEL h {b}1\r\nHSET h {b}1 2",
+        "HSET h {b}1 1\r\nCLIENT PAUSE 500 WRITE"};
 
     for (size_t i = 0; i < G_N_ELEMENTS(CASES); i++) {
         Box *box = boot_two_shards();
@@ -183,7 +185,27 @@ test_a_late_renewal_fails_after_a_new_incarnation(void)
     box_free(box);
 }
 
+/* Node 0 still has the expired part of the last hash of that name. */
+static void
+test_an_expired_part_does_not_hide_the_expiry(void)
+{
+    Box *box = boot_two_shards();
+
+    box->nodes[0].node->expiry.off = true;
+    T_STR_EQ(box_ask(box, 0, "HSET h {b}old 1"), ":1\r\n");
+    T_STR_EQ(box_ask(box, 0, "PEXPIRE h 5"), ":1\r\n");
+    box_run(box, 20 * ORR_NS_PER_MS);
+    T_STR_EQ(box_ask(box, 1, "HSET h {a}new 1"), ":1\r\n");
+    T_STR_EQ(box_ask(box, 1, "EXPIRE h 2"), ":1\r\n");
+    T_STR_EQ(box_ask(box, 0, "HSET h {c}new 1"), ":1\r\n");
+    box_run(box, 3 * ORR_NS_PER_S);
+
+    T_STR_EQ(box_ask(box, 0, "HLEN h"), ":0\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_expired_part_does_not_hide_the_expiry),
     TEST(test_a_late_renewal_fails_after_a_new_incarnation),
     TEST(test_a_copy_waits_for_the_expiry_of_a_first_field),
     TEST(test_a_renewal_that_is_late_for_one_shard_fails),

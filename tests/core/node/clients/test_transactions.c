@@ -1,57 +1,8 @@
 /* Transactions and messages in a whole cluster: where they may run, and that nobody ever sees
  * half of what one wrote. */
-#include "box.h"
-#include "check.h"
+#include "connection_rig.h"
 
 #include <orrery/slots.h>
-
-#define FIRST UINT64_C(900) /* numbers of connections that last */
-
-static OrrSettings
-fast(void)
-{
-    OrrSettings settings = orr_settings_default();
-
-    settings.node_timeout_ns = 5 * ORR_NS_PER_S;
-    return settings;
-}
-
-static void
-connect(Box *box, size_t index, uint64_t client)
-{
-    OrrEvent up = {.type = ORR_EVENT_LINK};
-
-    up.link.state = ORR_LINK_CLIENT_UP;
-    up.link.client = client;
-    T_EQ(box_event(box, index, &up), ORR_OK);
-}
-
-/* What a connection says, and all that the cluster's clients hear at once. */
-static const char *
-say(Box *box, size_t index, uint64_t client, const char *line)
-{
-    g_autofree char *text = g_strconcat(line, "\r\n", NULL);
-    OrrEvent request = {.type = ORR_EVENT_REQUEST};
-
-    g_string_truncate(box->reply, 0);
-    request.request.client = client;
-    request.request.bytes = orr_bytes_of_string(text);
-    T_EQ(box_event(box, index, &request), ORR_OK);
-    return box->reply->str;
-}
-
-static Box *
-box_ready(size_t primaries, size_t replicas, const OrrSettings *settings)
-{
-    Box *box = box_new(primaries, replicas, settings);
-
-    box_boot_all(box);
-    box_run(box, 5 * ORR_NS_PER_S);
-    for (size_t i = 0; i < box->count; i++) {
-        connect(box, i, FIRST + i);
-    }
-    return box;
-}
 
 static bool
 has(Box *box, size_t index, const char *key)
@@ -411,25 +362,6 @@ test_replicas_run_transactions_of_reads(void)
     box_free(box);
 }
 
-/* A client that caches a key of a replica hears when the primary writes it. */
-static void
-test_replicas_invalidate_tracked_keys(void)
-{
-    OrrSettings settings = fast();
-    Box *box = box_ready(1, 1, &settings);
-
-    (void)say(box, 1, FIRST + 1, "hello 3");
-    T_STR_EQ(say(box, 1, FIRST + 1, "readonly"), "+OK\r\n");
-    T_STR_EQ(say(box, 1, FIRST + 1, "client tracking on"), "+OK\r\n");
-    T_STR_EQ(say(box, 1, FIRST + 1, "get a"), "_\r\n");
-
-    (void)say(box, 0, FIRST, "set a 1");
-    box_run(box, ORR_NS_PER_S);
-
-    T_STR_EQ(box->reply->str, "+OK\r\n>2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\na\r\n");
-    box_free(box);
-}
-
 /* Written before promised: EXEC is answered when its one record is on disk. */
 static void
 test_exec_waits_for_the_disk(void)
@@ -470,15 +402,6 @@ test_messages_reach_the_whole_cluster(void)
 }
 
 /* What the host says, to the client that waits longest. */
-static void
-answer(Box *box, uint64_t client, const char *text)
-{
-    OrrEvent event = {.type = ORR_EVENT_ANSWER,
-                      .answer = {.client = client, .bytes = orr_bytes_of_string(text)}};
-
-    T_EQ(box_event(box, 0, &event), ORR_OK);
-}
-
 /* CONFIG is the host's to answer, after the step that runs a transaction; the client hears all
  * answers at once and in order, and what it said behind EXEC is run after them. */
 static void
@@ -550,88 +473,6 @@ test_shard_channels_follow_their_slot(void)
     box_free(box);
 }
 
-/* The change is not to the hash's first field, and reaches the replica only in a full copy. */
-static void
-test_a_full_copy_touches_watched_keys(void)
-{
-    OrrSettings settings = fast();
-    g_autofree char *filler = g_strnfill(20000, 'x');
-    g_autofree char *line = g_strdup_printf("set filler %s", filler);
-    Box *box;
-
-    settings.backlog_size = 4096;
-    box = box_ready(1, 1, &settings);
-    T_STR_EQ(say(box, 0, FIRST, "hset h name a balance 100"), ":2\r\n");
-    box_run(box, ORR_NS_PER_S);
-    T_STR_EQ(say(box, 1, FIRST + 1, "readonly\r\nwatch h"), "+OK\r\n+OK\r\n");
-    box_cut(box, 0, 1, true);
-    T_STR_EQ(say(box, 0, FIRST, "hincrby h balance 50"), ":150\r\n");
-    for (int i = 0; i < 20; i++) {
-        (void)box_ask(box, 0, line);
-        box_run(box, ORR_NS_PER_S);
-    }
-    box_heal(box);
-    box_run(box, 10 * ORR_NS_PER_S);
-    T_REQUIRE(box_traced(box, "sync-full-begun"));
-
-    T_STR_EQ(say(box, 1, FIRST + 1, "multi\r\nhget h balance\r\nexec"),
-             "+OK\r\n+QUEUED\r\n*-1\r\n");
-    box_free(box);
-}
-
-/* The read waits for the other member. */
-static void
-test_client_caching_holds_for_a_read_that_waits(void)
-{
-    OrrSettings settings = fast();
-    Box *box;
-
-    settings.replication = ORR_REPLICATION_LWW;
-    box = box_ready(1, 1, &settings);
-    (void)say(box, 0, FIRST, "hello 3\r\nlww read all\r\nclient tracking on optin");
-    (void)say(box, 0, FIRST, "client caching yes\r\nget k");
-    box_run(box, ORR_NS_PER_S);
-
-    T_TRUE(strstr(box_ask(box, 0, "set k v"), "invalidate") != NULL);
-    box_free(box);
-}
-
-static void
-test_noloop_hides_no_expiry(void)
-{
-    OrrSettings settings = fast();
-    Box *box = box_ready(1, 0, &settings);
-
-    (void)say(box, 0, FIRST, "hello 3\r\nclient tracking on bcast noloop");
-    T_STR_EQ(say(box, 0, FIRST, "set k v px 1"), "+OK\r\n");
-    box->now_ns += 2 * ORR_NS_PER_MS;
-
-    T_TRUE(strstr(say(box, 0, FIRST, "get k"), "invalidate") != NULL);
-    box_free(box);
-}
-
-static void
-test_noloop_hides_no_eviction(void)
-{
-    static const char *const MODES[] = {"client tracking on noloop",
-                                        "client tracking on noloop bcast"};
-    OrrSettings settings = fast();
-
-    settings.maxmemory = 8u << 20;
-    settings.maxmemory_policy = ORR_EVICTION_VOLATILE_LRU;
-    for (size_t i = 0; i < G_N_ELEMENTS(MODES); i++) {
-        Box *box = box_ready(1, 0, &settings);
-
-        (void)say(box, 0, FIRST, "hello 3\r\nset cached v ex 999");
-        (void)say(box, 0, FIRST, MODES[i]);
-        (void)say(box, 0, FIRST, "get cached");
-
-        T_TRUE(strstr(say(box, 0, FIRST, "setrange big 9000000 x\r\nset y 1"), "cached") !=
-               NULL);
-        box_free(box);
-    }
-}
-
 /* A name never goes ahead in pieces, and BITFIELD writes all bytes between its fields. */
 static void
 test_names_and_spans_count_for_the_size(void)
@@ -658,34 +499,8 @@ test_names_and_spans_count_for_the_size(void)
     box_free(box);
 }
 
-/* A field that expires after WATCH aborts the transaction, even before it is deleted. */
-static void
-test_an_expired_field_touches_its_hash(void)
-{
-    OrrSettings settings = fast();
-    Box *box = box_ready(1, 0, &settings);
-    const char *commit = "multi\r\nhget h lock\r\nexec";
-
-    (void)say(box, 0, FIRST, "hset h other 1\r\nhsetex h px 3 fields 1 lock me\r\nwatch h");
-    box_run(box, ORR_NS_PER_MS);
-    T_STR_EQ(say(box, 0, FIRST, commit), "+OK\r\n+QUEUED\r\n*1\r\n$2\r\nme\r\n");
-
-    (void)say(box, 0, FIRST, "watch h");
-    box_run(box, 3 * ORR_NS_PER_MS);
-    T_STR_EQ(say(box, 0, FIRST, commit), "+OK\r\n+QUEUED\r\n*-1\r\n");
-
-    (void)say(box, 0, FIRST, "watch h");
-    T_STR_EQ(say(box, 0, FIRST, commit), "+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n");
-    box_free(box);
-}
-
 static const Test TESTS[] = {
-    TEST(test_an_expired_field_touches_its_hash),
     TEST(test_names_and_spans_count_for_the_size),
-    TEST(test_noloop_hides_no_eviction),
-    TEST(test_a_full_copy_touches_watched_keys),
-    TEST(test_client_caching_holds_for_a_read_that_waits),
-    TEST(test_noloop_hides_no_expiry),
     TEST(test_replicas_never_show_half_a_transaction),
     TEST(test_recovery_never_shows_half_a_transaction),
     TEST(test_a_transaction_is_one_record),
@@ -697,7 +512,6 @@ static const Test TESTS[] = {
     TEST(test_a_transaction_takes_a_slot),
     TEST(test_exec_is_sent_to_the_new_primary),
     TEST(test_replicas_run_transactions_of_reads),
-    TEST(test_replicas_invalidate_tracked_keys),
     TEST(test_exec_waits_for_the_disk),
     TEST(test_messages_reach_the_whole_cluster),
     TEST(test_shard_channels_follow_their_slot),
