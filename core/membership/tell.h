@@ -18,6 +18,14 @@ orr_member_announced(const OrrMember *member, uint64_t what)
     return (member->capabilities & what) == what;
 }
 
+/* True if the member, which may be NULL, has announced a release before 0.4.0. */
+static inline bool
+orr_member_is_of_old_release(const OrrMember *member)
+{
+    return member != NULL && member->capabilities_of != 0 &&
+           !orr_member_announced(member, ORR_CAN_QUIESCE);
+}
+
 /* Sets the optional fields that every message to that member carries. Some fields guard data
  * and votes. A member that has come back as release 0.1.0 drops such messages until it has
  * probed. */

@@ -143,6 +143,7 @@ core_tests = {
     'move_copies',
     'move_back',
     'move_new_shard',
+    'move_old_release',
     'move_watch',
     'move_missed',
     'strays',

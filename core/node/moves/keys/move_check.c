@@ -15,11 +15,13 @@
 #include "base/batch.h"
 #include "base/xxh3.h"
 #include "data/replication_node.h"
+#include "membership/tell.h"
 #include "wire/bytes.h"
 
 #define QUESTION_HEAD 16u /* bytes before a key */
 #define PATIENCE_MAX 6u
-#define QUESTIONS_MAX 64u /* without an answer, if more slots than these are open */
+#define OLD_VERSION_FIELDS 10000u /* 0.2.0 reads this many for the version of a hash. */
+#define QUESTIONS_MAX 64u         /* without an answer, if more slots than these are open */
 
 typedef enum CheckVerdict {
     CHECK_GONE = 1, /* the source has it no longer: serve it */
@@ -122,8 +124,20 @@ is_less(const Copy *one, const Copy *other)
                                           : one->fields < other->fields;
 }
 
+/* A source of an earlier release takes the version of a large hash from some of its fields
+ * only. It would delete its hash in favour of a copy that it has yet to confirm, and may still
+ * call off. */
+static bool
+may_seem_newer(const OrrNode *node, const OrrId *source, const OrrCellName *cell,
+               const Copy *copy)
+{
+    return copy->fields > OLD_VERSION_FIELDS &&
+           orr_node_is_staged(node, cell->slot, cell->key) &&
+           orr_member_is_of_old_release(orr_move_primary(node, source));
+}
+
 static void
-add_question(OrrNode *node, const OrrCellName *cell, GByteArray *bytes)
+add_question(OrrNode *node, const OrrId *source, const OrrCellName *cell, GByteArray *bytes)
 {
     Copy copy = {0, 0};
     uint8_t text[8];
@@ -131,6 +145,8 @@ add_question(OrrNode *node, const OrrCellName *cell, GByteArray *bytes)
     (void)look_at(node, cell, &copy);
     if (orr_out_transfer_of(node, cell) != NULL) { /* on its way back: what came is a copy */
         copy.version = UINT64_MAX;
+    } else if (may_seem_newer(node, source, cell, &copy)) {
+        copy.version = 0;
     }
     orr_store_u64(text, copy.version);
     g_byte_array_append(bytes, text, sizeof text);
@@ -159,7 +175,7 @@ orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     for (guint i = 0; i < arrival->cells->len && body->len < ORR_MOVE_FRAME_MAX; i++) {
         OrrCellName cell = orr_cell_name(g_ptr_array_index(arrival->cells, i));
 
-        add_question(node, &cell, body);
+        add_question(node, &arrival->shard, &cell, body);
     }
     arrival->asked = move.number;
     ask(node, &arrival->shard, &move, body, out);
@@ -229,7 +245,7 @@ ask_slot(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
             break;
         }
         if (hash >= from) {
-            add_question(node, &cell, body);
+            add_question(node, &open->peer, &cell, body);
         }
     }
     open->asked = move.number;

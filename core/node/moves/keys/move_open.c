@@ -6,6 +6,7 @@
  * the last gifts. */
 #include "node/moves/keys/move.h"
 
+#include "membership/tell.h"
 #include "node/moves/ranges/ranges.h"
 #include "wire/bytes.h"
 
@@ -491,7 +492,11 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
                              open->state != ORR_OPEN_MIGRATING && !is_orphaned &&
                                  !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
                                  orr_keyspace_count_slot(node->keyspace, slot) > 0);
-            orr_slot_set_put(&moves->left_over, slot, false);
+            /* A source of an earlier release closes its side without asking for these keys. */
+            orr_slot_set_put(
+                &moves->left_over, slot,
+                orr_slot_set_has(&moves->called_off, slot) &&
+                    orr_member_is_of_old_release(orr_move_primary(node, &open->peer)));
             node->role.strays |= is_orphaned;
             g_array_remove_index(moves->open, i);
             node->transit.changes++;

@@ -9,6 +9,7 @@
  * know, to forget who. */
 #include "node/moves/keys/move.h"
 
+#include "membership/tell.h"
 #include "node/base/notes.h"
 #include "node/data/copies.h"
 
@@ -242,6 +243,14 @@ resume_take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     }
 }
 
+/* A target of an earlier release would keep the keys that clients have written after ASK. */
+static bool
+is_due_to_close(const OrrNode *node, const OrrOpenSlot *open)
+{
+    return open->closes_at != 0 && node->now.mono_ns >= open->closes_at &&
+           !orr_member_is_of_old_release(orr_move_primary(node, &open->peer));
+}
+
 void
 orr_take_settle(OrrNode *node, OrrEffects *out)
 {
@@ -260,7 +269,7 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
             take(node, one, out);
         } else if (one->taken_as != 0 && one->effective) {
             resume_take(node, one, out);
-        } else if (one->closes_at != 0 && node->now.mono_ns >= one->closes_at) {
+        } else if (is_due_to_close(node, one)) {
             one->closes_at = 0;
             orr_back_begin(node, one, out);
         } else if (is_outdated_export(node, one)) {

@@ -1,6 +1,7 @@
 /* range_delete.c - which keys the two ends of a move of ranges delete, and which they list as
  * lost. */
 #include "data/replication_node.h"
+#include "membership/tell.h"
 #include "node/moves/ranges/range.h"
 #include "slotmap/history.h"
 
@@ -21,15 +22,8 @@ orr_range_flush(OrrNode *node, OrrSlotRange range)
     }
 }
 
-/* An earlier release gives a slot away without an offer (keys/move_offer.c). */
-static bool
-makes_no_offers(const OrrMember *primary)
-{
-    return primary != NULL && primary->capabilities_of != 0 &&
-           (primary->capabilities & ORR_CAN_QUIESCE) == 0;
-}
-
-/* True if such a gift, and not the move, has brought the slots here, so that clients may have
+/* An earlier release gives a slot away without an offer (keys/move_offer.c).
+ * True if such a gift, and not the move, has brought the slots here, so that clients may have
  * deleted keys of the copy. Each later epoch of the source has its own versions for the move
  * (epoch_vote/outcome.h). A successor cannot tell, because its predecessor may have served the
  * slots and claimed them again. */
@@ -43,7 +37,7 @@ is_copy_outdated(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRe
     return move->view.imports && node->era.kind->streams && !node->role.promoted &&
            orr_id_equal(&owner->shard, orr_range_own_shard(node)) &&
            owner->version > move->version + 2 * later_epochs &&
-           makes_no_offers(orr_move_primary(node, &move->shard));
+           orr_member_is_of_old_release(orr_move_primary(node, &move->shard));
 }
 
 /* Keys stay after DELSLOTS, at the shard that had the slots last. */
