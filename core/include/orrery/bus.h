@@ -328,6 +328,7 @@ typedef enum OrrVotersState {
 #define ORR_PULSE_LOG_FIT 2u     /* the sender is a replica whose data allow it to take over */
 #define ORR_PULSE_LOG_BLOCKED 4u /* The disk of the sender takes no writes. */
 #define ORR_PULSE_LOG_EMPTY 8u   /* The sender has no entry of that log. */
+#define ORR_PULSE_LOG_LEADERLESS 16u /* The sender knows no leader. */
 
 /* The optional fields of a pulse whose sender is in a Raft log. All are 0 otherwise. */
 typedef struct OrrPulseLog {

@@ -65,21 +65,47 @@ orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t applied)
     }
 }
 
+static bool
+is_only_voter(const OrrRaft *raft)
+{
+    const OrrRaftMembers *members = orr_raft_members(raft);
+    size_t voters = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        voters += members->member[i].disk != 0;
+    }
+    return voters == 1 && !members->joint && orr_raft_status(raft).voter;
+}
+
 /* No entry is committed without a sole voter. If a peer has more, this node's directory is an
  * old copy, or a copy of it has run. A node that knows this in time fetches the entries. */
 bool
 orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied)
 {
-    const OrrRaftMembers *members = orr_raft_members(node->consensus->log.raft);
-    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
-    size_t voters = 0;
+    const OrrRaft *raft = node->consensus->log.raft;
 
-    if (applied <= status.last_index || !status.voter || members->joint ||
-        orr_raft_trust(node->consensus->log.raft) == RAFT_TRUST_NONE) {
-        return false;
-    }
-    for (size_t i = 0; i < members->count; i++) {
-        voters += members->member[i].disk != 0;
-    }
-    return voters == 1;
+    return applied > orr_raft_status(raft).last_index &&
+           orr_raft_trust(raft) != RAFT_TRUST_NONE && is_only_voter(raft);
+}
+
+/* The log of a sole voter cannot have removed it. With that log the node would need no other
+ * member for a lease, and would serve beside its successor once its ban ends. */
+bool
+orr_forks_is_given_up(const OrrNode *node)
+{
+    return node->role.forgotten && node->consensus->phase == ORR_PHASE_LOG &&
+           node->consensus->map->members->len > 1 && is_only_voter(node->consensus->log.raft);
+}
+
+/* Two logs never merge. Only a log of one member is given up for another. A sole survivor keeps
+ * its log against one without a leader, which may be from before an earlier FORGET-LOST. */
+bool
+orr_forks_yields_to(const OrrNode *node, const OrrPulseLog *log)
+{
+    const OrrConsensus *self = node->consensus;
+
+    return self->map->members->len == 1 &&
+           (self->saved.left_log == 0 || (log->flags & ORR_PULSE_LOG_LEADERLESS) == 0) &&
+           ((log->flags & ORR_PULSE_LOG_ALONE) == 0 ||
+            log->id < orr_raft_status(self->log.raft).log_id);
 }

@@ -16,6 +16,20 @@ has_lost_only_vote(const OrrNode *node, const OrrRaftStatus *status)
            orr_id_equal(&voters->member[0].id, &node->sender.self);
 }
 
+/* The backup of this voter is from before the present log. */
+static bool
+is_voter_without_vote(const OrrNode *node, const OrrRaftStatus *status)
+{
+    const OrrRaftMembers *voters = &node->consensus->map->voters;
+
+    for (size_t i = 0; !status->voter && i < voters->count; i++) {
+        if (orr_id_equal(&voters->member[i].id, &node->sender.self)) {
+            return voters->member[i].disk != 0 && orr_consensus_awaits_answers(node);
+        }
+    }
+    return false;
+}
+
 /* The map refuses the JOIN of a primary whose shard would be one too many. */
 static bool
 lacks_room(const OrrNode *node)
@@ -35,11 +49,17 @@ log_wait_reason(const OrrNode *node)
     if (self->log.is_unreadable) {
         return "a later release, because this one cannot read the map in the log";
     }
+    if (orr_id_is_none(&status.leader) && orr_consensus_may_have_old_log(node)) {
+        return "the log that another member follows: stop this restored node and remove raft.*";
+    }
     if (status.voter && status.waits_for != NULL) {
         return status.waits_for;
     }
     if (has_lost_only_vote(node, &status)) {
         return "a new log, as its only vote is lost: stop all nodes and remove raft.*";
+    }
+    if (is_voter_without_vote(node, &status)) {
+        return "a leader; its backup lacks its vote. If none comes, repeat FORGET-LOST here";
     }
     if (lacks_room(node)) {
         return "room in the map, which has had 4000 shards: start empty, with the `shard` of "

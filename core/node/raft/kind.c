@@ -342,7 +342,6 @@ on_dissolve(OrrNode *node, const OrrMember *peer, const OrrMove *head, OrrEffect
     }
 }
 
-/* Two logs never merge. Only a log of one member is given up for another. */
 void
 orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log)
 {
@@ -365,9 +364,7 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
         OrrMove head = {.version = log->id, .number = orr_raft_status(self->log.raft).log_id};
 
         orr_consensus_send(node, peer, ORR_CONSENSUS_DISSOLVE, head, node->out);
-    } else if (log->id != 0 && self->phase == ORR_PHASE_LOG && self->map->members->len == 1 &&
-               ((log->flags & ORR_PULSE_LOG_ALONE) == 0 ||
-                log->id < orr_raft_status(self->log.raft).log_id)) {
+    } else if (log->id != 0 && self->phase == ORR_PHASE_LOG && orr_forks_yields_to(node, log)) {
         self->leaving = self->due = true;
     } else if (log->id != 0 && self->phase == ORR_PHASE_LOG &&
                (log->flags & ORR_PULSE_LOG_ALONE) == 0) {
@@ -486,6 +483,7 @@ hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
 {
     if (news->type == ORR_MAP_MEMBER && news->member.state == ORR_MEMBER_FORGOTTEN) {
         orr_founding_on_forgotten(node, &news->member.id, out);
+        node->consensus->due |= orr_id_equal(&news->member.id, &node->sender.self);
     }
     if (node->consensus->phase == ORR_PHASE_GOSSIP || news->type == ORR_MAP_EPOCH ||
         news->type == ORR_MAP_ERA ||
@@ -569,7 +567,7 @@ work_once(OrrNode *node, OrrEffects *out)
     OrrConsensus *self = node->consensus;
 
     self->due = false;
-    if (self->leaving) {
+    if (self->leaving || orr_forks_is_given_up(node)) {
         leave_log(node, out);
     } else if (self->is_forked) {
         orr_node_trace(node, ORR_TRACE_NOTE, NULL,

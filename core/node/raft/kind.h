@@ -354,10 +354,16 @@ bool orr_forks_is_suspect(const OrrNode *node, const OrrMember *peer, uint64_t a
 void orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t applied);
 /* True if a peer with so many applied entries proves that this node's log has forked. */
 bool orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied);
+/* True if this node is the only voter, and other members have given it up with FORGET-LOST. */
+bool orr_forks_is_given_up(const OrrNode *node);
+/* True if this node gives up its log for the other one that a pulse names. */
+bool orr_forks_yields_to(const OrrNode *node, const OrrPulseLog *log);
 
 /* restored.c */
 /* True if this node is restored, and has found no leader within a node timeout. */
 bool orr_consensus_awaits_answers(const OrrNode *node);
+/* True if this node is restored, and a member of its map follows another log. */
+bool orr_consensus_may_have_old_log(const OrrNode *node);
 const OrrId *orr_consensus_unmet_mate(const OrrNode *node);
 void orr_consensus_update_trust(OrrNode *node);
 

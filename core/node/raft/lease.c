@@ -208,11 +208,13 @@ pulse_of(const OrrNode *node)
 {
     const OrrConsensus *self = node->consensus;
     OrrRaftStatus status = orr_raft_status(self->log.raft);
+    bool is_leaderless = status.log_id != 0 && orr_id_is_none(&status.leader);
 
     return (OrrPulseLog){.id = status.log_id,
                          .applied = self->map->index,
                          .flags = (self->map->members->len == 1 ? ORR_PULSE_LOG_ALONE : 0) |
                                   (status.last_index == 0 ? ORR_PULSE_LOG_EMPTY : 0) |
+                                  (is_leaderless ? ORR_PULSE_LOG_LEADERLESS : 0) |
                                   (orr_failover_is_fit(node) ? ORR_PULSE_LOG_FIT : 0) |
                                   (orr_raft_log_is_blocked(node) ? ORR_PULSE_LOG_BLOCKED : 0)};
 }
@@ -607,7 +609,8 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
     }
     orr_consensus_hear_of_log(node, peer, log);
     orr_founding_hear_pulse(node, peer, message);
-    if (orr_members_is_voter(node->context.members, peer)) {
+    if (orr_members_is_voter(node->context.members, peer) ||
+        node->context.restore_stage == ORR_RESTORE_ASKS_MAP) {
         orr_consensus_peer(node, &peer->id)->has_other_log =
             log->id != 0 && log->id != pulse_of(node).id;
     }

@@ -21,6 +21,25 @@ has_member_with_more(const OrrNode *node)
     return false;
 }
 
+/* The cluster may have founded that log after the copy was made. */
+bool
+orr_consensus_may_have_old_log(const OrrNode *node)
+{
+    const GArray *rows = node->consensus->map->members;
+
+    for (guint i = 0; node->context.restore_stage == ORR_RESTORE_ASKS_MAP && i < rows->len;
+         i++) {
+        const OrrMember *member = orr_members_find(
+            node->context.members, &g_array_index(rows, OrrClusterMember, i).id);
+
+        if (member != NULL && member != orr_node_self(node) && orr_member_counts(member) &&
+            orr_consensus_peer(node, &member->id)->has_other_log) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 has_entries_of_all(const OrrNode *node)
 {
@@ -35,7 +54,7 @@ has_entries_of_all(const OrrNode *node)
             return false;
         }
     }
-    return orr_restored_has_heard_all(node) &&
+    return orr_restored_has_heard_all(node) && !orr_consensus_may_have_old_log(node) &&
            (map->members->len > 0 ? !has_member_with_more(node)
                                   : node->now.mono_ns >= node->consensus->entries_seen_until);
 }

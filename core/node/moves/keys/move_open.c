@@ -308,13 +308,16 @@ orr_node_moves_sync(OrrNode *node, OrrEffects *out)
 bool
 orr_open_needs_sync(const OrrNode *node)
 {
-    for (guint i = 0; i < node->moves->open->len && orr_move_syncs_arrivals(node); i++) {
+    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS ||
+        node->moves->dead->len > 0 || node->moves->abandoned->len > 0) {
+        return true;
+    }
+    for (guint i = orr_move_syncs_arrivals(node) ? node->moves->open->len : 0; i-- > 0;) {
         if (g_array_index(node->moves->open, OrrOpenSlot, i).state != ORR_OPEN_TAKING) {
             return true;
         }
     }
-    return node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS ||
-           node->moves->dead->len > 0 || node->moves->abandoned->len > 0;
+    return false;
 }
 
 static void
