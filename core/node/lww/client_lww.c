@@ -17,6 +17,12 @@ is_named(const OrrCommandContext *context, const char *name)
 }
 
 static bool
+restores(const OrrCommandContext *context)
+{
+    return is_named(context, "restore") || is_named(context, "restore-asking");
+}
+
+static bool
 has_word(const OrrCommandContext *context, const char *word)
 {
     for (size_t i = 2; i < context->arg_count; i++) {
@@ -84,7 +90,7 @@ refusal_of(const OrrNode *node, const OrrCommandContext *context)
     }
     for (size_t i = 1; i < context->arg_count; i++) {
         if (context->args[i - 1].size + context->args[i].size > ORR_LWW_VALUE_SIZE_MAX &&
-            !is_named(context, "restore")) {
+            !restores(context)) {
             return ORR_ERROR_LWW_TOO_LARGE; /* before a part of an MSET is written */
         }
     }
@@ -262,7 +268,7 @@ replaces_evicted(const OrrNode *node, const OrrCommandContext *context, const Or
     return record->kind == ORR_RECORD_HASH_FIELD && orr_lww_has_evicted(node->lww.machine) &&
            !context->part &&
            (is_named(context, "rename") || is_named(context, "renamenx") ||
-            is_named(context, "copy") || is_named(context, "restore")) &&
+            is_named(context, "copy") || restores(context)) &&
            orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &value) !=
                ORR_OK;
 }

@@ -25,6 +25,7 @@
 #include "node/clients/transaction.h"
 #include "node/lww/forwarded_fetch.h"
 #include "node/lww/inside.h"
+#include "node/lww/questions.h"
 #include "wire/bytes.h"
 
 #define ONLY_TOKEN 1u               /* flag of LWW_VERSIONS */
@@ -47,6 +48,7 @@ struct OrrReads {
     GArray *answered;    /* of OrrId */
     GByteArray *missing; /* the tokens of those that sent no versions */
     bool one_field;
+    OrrQuestion read;    /* The reads of the command that waits have asked this. */
     bool was_too_large;  /* A mate has left its versions out because of their size. */
     GByteArray *asked;   /* the question of a write; NULL: a read waits */
     GByteArray *fetched; /* the versions for that write */
@@ -64,6 +66,7 @@ static void
 free_reads(OrrReads *reads)
 {
     end_round(reads);
+    g_clear_pointer(&reads->read.body, g_byte_array_unref);
     g_byte_array_unref(reads->after);
     g_byte_array_unref(reads->seen);
     g_byte_array_unref(reads->missing);
@@ -249,8 +252,8 @@ orr_reads_ask_mates(OrrNode *node, uint64_t client, OrrBytes question, uint8_t f
     const GArray *mates = node->lww.inside->mates;
     uint64_t round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
 
-    if ((flags & ORR_LWW_ONE_FIELD) != 0 && (flags & ORR_LWW_FOR_WRITE) != 0) {
-        orr_node_lww_flush(node); /* A mate must not offer a field that is deleted here. */
+    if ((flags & ORR_LWW_FOR_WRITE) != 0) {
+        orr_node_lww_flush(node); /* A mate must not offer what is deleted here. */
     }
     for (guint i = 0; i < mates->len; i++) {
         orr_node_lww_send(
@@ -274,57 +277,15 @@ ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8
     g_byte_array_set_size(reads->missing, 0);
 }
 
-static bool
-names_one_field(const OrrCommand *command)
-{
-    return command->field > 0 && command->field_step == 0;
-}
-
-/* Returns false if the question has no room. */
-static bool
-add_read(GByteArray *body, const OrrCommand *command, const OrrBytes *args, size_t count,
-         bool one_field)
-{
-    g_autofree size_t *words = g_new(size_t, count);
-    size_t keys = orr_command_keys(command, args, count, words, count);
-    bool fit = true;
-
-    for (size_t i = 0; i < keys && fit; i++) {
-        fit = orr_reads_put_sized(body, args[words[i]]);
-    }
-    return fit && keys > 0 && (!one_field || orr_reads_put_sized(body, args[command->field]));
-}
-
-static bool
-is_read(const OrrCommand *command)
-{
-    return (command->flags & ORR_COMMAND_READONLY) != 0;
-}
-
-/* EXEC asks for the keys of all reads in its queue. */
 static void
 ask_for_read(OrrNode *node, const OrrCommandContext *context)
 {
-    const OrrClient *client = context->client;
-    const GPtrArray *queue = is_read(context->command) ? NULL : client->transaction->queue;
-    g_autoptr(GByteArray) body = g_byte_array_new();
-    bool one_field = queue != NULL || names_one_field(context->command);
-    bool fit = queue != NULL ||
-               add_read(body, context->command, context->args, context->arg_count, one_field);
+    OrrReads *reads = reads_of(context->client);
+    OrrQuestion question = orr_question_of_reads(context);
 
-    for (guint i = 0; queue != NULL && i < queue->len; i++) {
-        const OrrCommand *command = ((OrrQueued *)g_ptr_array_index(queue, i))->command;
-
-        one_field &= !is_read(command) || names_one_field(command);
-    }
-    for (guint i = 0; queue != NULL && i < queue->len && fit; i++) {
-        const OrrQueued *queued = g_ptr_array_index(queue, i);
-
-        fit = !is_read(queued->command) ||
-              add_read(body, queued->command, queued->args, queued->arg_count, one_field);
-    }
-    ask_mates(node, context->client, fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY, one_field,
-              0);
+    ask_mates(node, context->client, orr_array_bytes(question.body), question.one_field, 0);
+    g_clear_pointer(&reads->read.body, g_byte_array_unref);
+    reads->read = question;
 }
 
 /* Versions cannot tell a mate that its key was deleted, once the delete is dropped. The mate
@@ -444,6 +405,9 @@ on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
     }
     reads->was_too_large |= (answer->flags & TOO_LARGE) != 0;
     join(machine, merged ? reads->seen : reads->missing, token);
+    if (merged && reads->asked == NULL && reads->read.needs_tokens) {
+        join(machine, reads->missing, token);
+    }
     g_array_append_val(reads->answered, peer->id);
     orr_node_unpark(node);
 }
@@ -541,20 +505,9 @@ static bool
 fetches(const OrrClient *client, OrrBytes key)
 {
     const OrrReads *reads = client != NULL && client->park_until != 0 ? client->reads : NULL;
-    OrrReader names = {ORR_BYTES_EMPTY, false};
 
-    if (reads != NULL && reads->asked != NULL) {
-        names.rest = orr_array_bytes(reads->asked);
-    }
-    while (!names.failed && names.rest.size > 0) {
-        if (orr_bytes_equal(orr_take_sized(&names), key)) {
-            return true;
-        }
-        if (reads->one_field) {
-            (void)orr_take_sized(&names);
-        }
-    }
-    return false;
+    return reads != NULL && (orr_question_names(reads->asked, reads->one_field, key) ||
+                             orr_question_names(reads->read.body, reads->read.one_field, key));
 }
 
 bool
@@ -608,7 +561,9 @@ find_obstacle(OrrNode *node, const OrrCommandContext *context, guint needed, boo
     if (needed > 0 && (reads->answered->len < needed || !has_writes(node, reads->missing))) {
         return "NOREPLICAS Too few members of the shard answered for this read level";
     }
-    if (has_part && !(needed > 0 && reads->one_field)) {
+    if (has_part &&
+        !(needed > 0 && reads->one_field &&
+          (orr_transaction_flags(client, context->command) & ORR_COMMAND_WRITE) == 0)) {
         return "TRYAGAIN This node has evicted the hash, and has only a part of it again";
     }
     /* The writes of another shard may have moved here, and this member may lack them. */
@@ -629,6 +584,7 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     const char *error;
     OrrReads *reads;
     bool fetches_more;
+    bool is_refused;
 
     if (orr_forward_is_guest(node, client)) {
         return absent == NULL || orr_forwarded_fetch_admit(node, absent);
@@ -640,6 +596,12 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     }
     reads = present_reads(node, client);
     error = find_obstacle(node, context, needed, evicted.has_part);
+    is_refused =
+        error == NULL && needed > 0 && reads->was_too_large && orr_evicted_any(node, context);
+    if (is_refused) {
+        error = "ERR this member may have evicted a key, and cannot fetch more than 2 MiB: "
+                "read less at once, or at another member";
+    }
     if (needed > 0 && error != NULL) {
         g_clear_pointer(&absent, g_byte_array_unref);
     }
@@ -647,7 +609,7 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     if (absent != NULL && has_early_versions(node, reads)) {
         error = "TRYAGAIN Another member has renamed the key, and the new name has not arrived";
     }
-    if ((fetches_more || error != NULL) && orr_client_park(node, client)) {
+    if ((fetches_more || error != NULL) && !is_refused && orr_client_park(node, client)) {
         return false;
     }
     if (absent != NULL) {
@@ -659,10 +621,7 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
             error = ORR_ERROR_EVICTED_TOO_LARGE;
         }
     }
-    if (error == NULL && needed > 0 && reads->was_too_large && orr_evicted_any(node, context)) {
-        error = "ERR this member may have evicted a key, and cannot fetch more than 2 MiB: "
-                "read less at once, or at another member";
-    }
+    g_clear_pointer(&reads->read.body, g_byte_array_unref);
     end_round(reads);
     if (error != NULL) {
         orr_reply_error(node->reply, error);

@@ -163,17 +163,41 @@ orr_evicted_find(const OrrNode *node, const OrrCommandContext *context)
     return evicted;
 }
 
+static bool
+lacks_key(const OrrNode *node, uint16_t slot, const OrrCommand *command, const OrrBytes *args,
+          size_t count)
+{
+    g_autofree size_t *words = g_new(size_t, count);
+    OrrValue value;
+
+    for (size_t i = orr_command_keys(command, args, count, words, count); i-- > 0;) {
+        if (orr_keyspace_get(node->keyspace, slot, args[words[i]], ORR_ANY_TIME, &value) !=
+            ORR_OK) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
 orr_evicted_any(const OrrNode *node, const OrrCommandContext *context)
 {
-    g_autofree size_t *words = g_new(size_t, context->arg_count);
-    size_t count = orr_command_keys(context->command, context->args, context->arg_count, words,
-                                    context->arg_count);
-    OrrValue value;
+    const OrrClient *client = context->client;
+    uint16_t slot = 0;
 
-    for (size_t i = 0; i < count && orr_lww_has_evicted(node->lww.machine); i++) {
-        if (orr_keyspace_get(node->keyspace, context->slot, context->args[words[i]],
-                             ORR_ANY_TIME, &value) != ORR_OK) {
+    if (!orr_lww_has_evicted(node->lww.machine)) {
+        return false;
+    }
+    if (!orr_transaction_is_exec(context->command)) {
+        return lacks_key(node, context->slot, context->command, context->args,
+                         context->arg_count);
+    }
+    (void)orr_transaction_slot(client, node->config.settings.hash_slot_by, &slot);
+    for (guint i = 0; i < client->transaction->queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+
+        if ((queued->command->flags & ORR_COMMAND_READONLY) != 0 &&
+            lacks_key(node, slot, queued->command, queued->args, queued->arg_count)) {
             return true;
         }
     }

@@ -14,7 +14,8 @@ typedef struct OrrEvicted {
 } OrrEvicted;
 
 OrrEvicted orr_evicted_find(const OrrNode *node, const OrrCommandContext *context);
-/* True if the member has evicted keys, and lacks one that the command names. */
+/* True if the member has evicted keys, and lacks one that the command, or a read in
+ * the queue of EXEC, names. */
 bool orr_evicted_any(const OrrNode *node, const OrrCommandContext *context);
 
 /* Appends the size and the bytes to a question or an answer, unless that would exceed 2 MiB. */

@@ -13,6 +13,7 @@ core_sources += files(
   'lww_node.c',
   'moves.c',
   'prepare.c',
+  'questions.c',
   'announce.c',
   'readmission.c',
   'status.c',

@@ -1,4 +1,4 @@
-/* WATCH and CLIENT TRACKING notice each change of a key, whatever makes it. */
+/* WATCH, CLIENT TRACKING and queued reads notice each change of a key, whatever makes it. */
 #include "connection_rig.h"
 
 #include "lww/host.h"
@@ -266,7 +266,42 @@ test_a_read_level_holds_at_exec(void)
     }
 }
 
+/* Node 0 evicts the keys between the last queued command and EXEC. */
+static void
+test_exec_fetches_the_keys_of_its_reads_and_writes(void)
+{
+    static const char *const CASES[][2] = {
+        {"hget h a\r\nhsetnx h c new", "*2\r\n$1\r\n1\r\n:0\r\n"},
+        {"hget h a\r\nhincrby h c 1", "*2\r\n$1\r\n1\r\n:4\r\n"},
+        {"strlen {h}s\r\ndbsize", "*2\r\n:4\r\n:1\r\n"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(CASES); i++) {
+        OrrSettings settings = fast();
+        OrrLww *machine;
+        Box *box;
+
+        settings.replication = ORR_REPLICATION_LWW;
+        settings.lww_compare_ns = 0;
+        box = box_ready(1, 1, &settings);
+        machine = orr_node_lww(box->nodes[0].node);
+        (void)box_command(box, 1, "hset h a 1 b 2 c 3\r\nset {h}s text");
+        box_run(box, 4 * ORR_NS_PER_S);
+        (void)say(box, 0, FIRST, "lww read all\r\nmulti");
+        (void)say(box, 0, FIRST, CASES[i][0]);
+        box_run(box, ORR_NS_PER_S);
+        T_EQ(orr_lww_evict(machine, orr_bytes_of_string("h")), ORR_OK);
+        T_EQ(orr_lww_evict(machine, orr_bytes_of_string("{h}s")), ORR_OK);
+        (void)say(box, 0, FIRST, "exec");
+        box_run(box, ORR_NS_PER_S);
+
+        T_STR_EQ(box->reply->str, CASES[i][1]);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_exec_fetches_the_keys_of_its_reads_and_writes),
     TEST(test_replicas_invalidate_tracked_keys),
     TEST(test_a_full_copy_touches_watched_keys),
     TEST(test_client_caching_holds_for_a_read_that_waits),

@@ -226,8 +226,8 @@ test_a_large_evicted_hash(void)
     box_run(box, 5 * SECOND);
 
     T_HAS(await(box, 0, "HSET h a 1"), "cannot fetch");
-    T_STR_EQ(await(box, 0, "DEL h"), "0");
-    T_EVERYWHERE(box, "EXISTS h", "0");
+    T_STR_EQ(say(box, 0, "DEL h;HSET h a 1"), "0 1");
+    T_EVERYWHERE(box, "HLEN h", "1");
     box_free(box);
 }
 
