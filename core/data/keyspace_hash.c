@@ -323,6 +323,16 @@ field_of_record(const OrrRecord *record)
                       .expire_ms = record->field_expire_ms};
 }
 
+/* A log is in order, but its versions are not: a move may bring a hash with lower ones than the
+ * last hash of that name had. So in a replay the later record decides on the expiry. */
+static void
+let_log_decide(const OrrKeyspace *keyspace, OrrField *key, int64_t expire_ms)
+{
+    if (keyspace->is_replaying && expire_ms != key->expire_ms) {
+        key->expire_version = 0;
+    }
+}
+
 /* A HASH_FIELD also says when its key expires. Without a version of its own, as in format 1,
  * that was known when the field was written: where records come in order, and it is what is
  * known here, it is not news. */
@@ -336,6 +346,9 @@ merge_key_expiry(const OrrKeyspace *keyspace, const OrrCell *cell, const OrrReco
         (!keyspace->keep_deleted && record->expire_version == 0 && is_hash &&
          record->expire_ms == key->expire_ms)) {
         return false;
+    }
+    if (is_hash) {
+        let_log_decide(keyspace, key, record->expire_ms);
     }
     return orr_field_merge_expiry(
         key, record->expire_version != 0 ? record->expire_version : record->version,
@@ -375,6 +388,10 @@ orr_hash_apply(OrrKeyspace *keyspace, const OrrRecord *record)
     OrrField old = field;
 
     if (!found && write.deleted && !keyspace->keep_deleted) {
+        /* The key was a hash at this point of the log, so a later record brings this string. */
+        if (keyspace->is_replaying && !key.deleted && key.version < record->version) {
+            orr_cell_become(keyspace, &cell, &write);
+        }
         return record->kind == ORR_RECORD_EXPIRE_FIELD           ? ORR_NOT_FOUND
                : hash.floor > 0 && record->version <= hash.floor ? ORR_STALE
                                                                  : ORR_OK;
@@ -500,6 +517,9 @@ orr_hash_merge(OrrKeyspace *keyspace, OrrCell *cell, const OrrField *write)
     OrrHash hash = orr_hash_read(cell->entry);
     OrrField key = orr_cell_state(keyspace, cell);
 
+    if (write->version == 0) {
+        let_log_decide(keyspace, &key, write->expire_ms);
+    }
     if (!orr_field_merge(&key, write)) {
         return ORR_STALE;
     }

@@ -509,6 +509,22 @@ orr_primary_flush(OrrReplication *self, OrrNow now, bool ask_acks, OrrEffects *o
     keep_unsent(self, now);
 }
 
+void
+orr_primary_flush_stream(OrrReplication *self, OrrNow now, OrrEffects *out)
+{
+    self->dirty = false;
+    self->gathered = 0;
+    for (size_t i = self->replica_count; i-- > 0;) {
+        Replica *replica = &self->replicas[i];
+
+        self->dirty |= replica->copying;
+        if (!replica->copying || replica->begun) {
+            (void)pump_stream(self, now, replica, false, out);
+        }
+    }
+    keep_unsent(self, now);
+}
+
 bool
 orr_replication_has_room(const OrrReplication *self, OrrNow now)
 {

@@ -161,6 +161,9 @@ void orr_primary_on_request(OrrReplication *self, OrrNow now, const OrrAddress *
 void orr_primary_on_ack(OrrReplication *self, OrrNow now, const OrrMessage *message,
                         OrrEffects *out);
 void orr_primary_flush(OrrReplication *self, OrrNow now, bool ask_acks, OrrEffects *out);
+/* The same, but no full copy goes on: the keyspace may have writes that are not appended yet.
+ */
+void orr_primary_flush_stream(OrrReplication *self, OrrNow now, OrrEffects *out);
 void orr_primary_step(OrrReplication *self, OrrNow now, OrrEffects *out);
 OrrTime orr_primary_deadline(const OrrReplication *self);
 void orr_primary_link_down(OrrReplication *self, const OrrAddress *peer);

@@ -134,7 +134,7 @@ stream_append(OrrReplication *self, OrrNow now, OrrBytes records, OrrEffects *ou
         self->dirty = true;
         self->gathered += size;
         if (self->gathered >= gathered_max) {
-            orr_primary_flush(self, now, false, out);
+            orr_primary_flush_stream(self, now, out);
         }
         records = orr_bytes(records.data + size, records.size - size);
     }

@@ -424,7 +424,34 @@ test_logs_cut_anywhere_give_whole_values(void)
     orr_log_free(log);
 }
 
+/* A hash that expires loses its last field during a snapshot. A move then brings a key of that
+ * name from a shard with lower versions, and the snapshot gets that key. */
+static void
+test_a_moved_key_keeps_its_expiry_in_a_replay(void)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        OrrRecord records[] = {
+            key_record(ORR_RECORD_EXPIRE, "h", 100), field_record("h", "old", NULL, 101),
+            i % 2 == 0 ? field_record("h", "new", "v", 5) : string_record("h", "v", 5)};
+        OrrKeyspace *keyspace = orr_keyspace_new(1);
+        OrrValue value;
+
+        records[0].expire_ms = i < 2 ? 7000 : ORR_EXPIRE_NEVER;
+        records[2].expire_ms = i < 2 ? ORR_EXPIRE_NEVER : 9000;
+        orr_keyspace_replay(keyspace, &records[2]);
+        for (size_t k = 0; k < G_N_ELEMENTS(records); k++) {
+            orr_keyspace_replay(keyspace, &records[k]);
+        }
+
+        T_REQUIRE(orr_keyspace_get(keyspace, records[2].slot, records[2].key, ORR_ANY_TIME,
+                                   &value) == ORR_OK);
+        T_EQ(value.expire_ms, records[2].expire_ms);
+        orr_keyspace_free(keyspace);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_moved_key_keeps_its_expiry_in_a_replay),
     TEST(test_numbers_are_kept_in_records),
     TEST(test_values_appear_whole),
     TEST(test_parts_are_written),

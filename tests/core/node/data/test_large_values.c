@@ -536,7 +536,68 @@ test_a_large_answer_ends_no_wait(void)
     box_free(box);
 }
 
+/* Returns a SET whose value has that many bytes, as an array of RESP without its last line end.
+ */
+static char *
+long_set(const char *key, size_t size)
+{
+    g_autofree char *value = g_strnfill(size, 'a');
+
+    return g_strdup_printf("*3\r\n$3\r\nset\r\n$%zu\r\n%s\r\n$%zu\r\n%s", strlen(key), key,
+                           size, value);
+}
+
+/* The window of the copy opens just before each transaction, whose second value is sent ahead.
+ */
+static void
+test_a_copy_does_not_go_on_within_a_transaction(void)
+{
+    OrrSettings settings = orr_settings_default();
+    g_autofree char *big = long_set("{a}big", 3000000);
+    g_autofree char *pad = long_set("{a}pad", 66000);
+    Box *box;
+
+    settings.sync_window_size = 4096;
+    box = box_new(1, 1, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    connect(box, PRIMARY, FIRST);
+    box_kill(box, REPLICA);
+    for (uint64_t size = 0; size <= settings.backlog_size; size += 1000000) {
+        g_autofree char *key = g_strdup_printf("{b}%" G_GUINT64_FORMAT, size % 8000000);
+        g_autofree char *filler = long_set(key, 1000000);
+
+        T_STR_EQ(ask(box, filler), "+OK\r\n");
+    }
+    box->nodes[REPLICA].refuses = false;
+    box_boot(box, REPLICA);
+    for (int i = 0; i < 5000 && !box_traced(box, "sync-full-begun"); i++) {
+        box_run(box, ORR_NS_PER_MS);
+    }
+    T_REQUIRE(box_traced(box, "sync-full-begun"));
+    box->nodes[REPLICA].paused = true;
+    T_STR_EQ(ask(box, big), "+OK\r\n");
+    settings.sync_window_size = 3500000;
+    for (int i = 0; i < 30; i++) {
+        OrrEvent change = {.type = ORR_EVENT_SETTINGS, .settings = &settings};
+
+        (void)ask(box, "setrange {a}big 0 b");
+        say(box, "multi\r\nappend {a}big x");
+        (void)ask(box, pad);
+        settings.sync_window_size += 400000;
+        T_EQ(box_event(box, PRIMARY, &change), ORR_OK);
+        (void)ask(box, "exec");
+    }
+    box_resume(box, REPLICA);
+    box_run(box, 20 * ORR_NS_PER_S);
+
+    T_TRUE(orr_keyspace_digest(orr_node_keyspace(box->nodes[PRIMARY].node)) ==
+           orr_keyspace_digest(orr_node_keyspace(box->nodes[REPLICA].node)));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_copy_does_not_go_on_within_a_transaction),
     TEST(test_no_part_of_an_answer_overtakes_a_sync),
     TEST(test_a_large_answer_ends_no_wait),
     TEST(test_a_transaction_keeps_its_values_apart),
