@@ -32,6 +32,7 @@ sim_sources += files(
   'model_command.c',
   'model_data.c',
   'model_deadline.c',
+  'model_fetch.c',
   'model_flush.c',
   'model_forget.c',
   'model_ledger.c',

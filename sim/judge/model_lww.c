@@ -11,8 +11,7 @@
  * A key is adrift, and is not judged until its next base, if a member wrote to it without
  * having the base, if the base may be lost, or if there are more writes than a window holds.
  */
-#include "fault.h"
-#include "model_state.h"
+#include "model_lww.h"
 
 #include "data/replication_kind.h"
 #include "lww/host.h"
@@ -23,25 +22,6 @@
 
 #define CLOCK_STEP_MS 2
 #define FETCH_NS (2 * ORR_NS_PER_S) /* a write waits this long for an evicted key */
-#define CALM_NS (3 * ORR_NS_PER_S)  /* beyond `node-timeout`, until all members are in reach */
-
-static OrrLww *
-machine_of(const ModelHost *host)
-{
-    return host->host->node != NULL ? orr_node_lww(host->host->node) : NULL;
-}
-
-static ModelWrite *
-base_of(const ModelKey *key)
-{
-    return model_write_at(key->writes, key->base);
-}
-
-static bool
-is_member(const ModelHost *host, const ModelKey *key)
-{
-    return host->shard == base_of(key)->shard && !host->host->left && !host->is_forgotten;
-}
 
 /* False if the slot of the key has moved away from the member's shard, or has yet to come. */
 static bool
@@ -51,15 +31,6 @@ has_slot(const ModelHost *host, const ModelKey *key)
 
     return sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &slot.shard) ==
            host->shard;
-}
-
-static bool
-is_calm(const ModelHost *host)
-{
-    const SimWorld *world = host->model->world;
-
-    return !sim_faults_any_at(world, world->now_ns,
-                              CALM_NS + host->host->config.settings.node_timeout_ns);
 }
 
 /* ---- what a member has received */
@@ -487,61 +458,6 @@ sim_model_on_conflict(SimHost *host, const OrrConflict *conflict)
 /* ---- commands */
 
 static bool
-must_fetch(const OrrTapCommand *command)
-{
-    bool is_plain_set = strcmp(command->name, "set") == 0 &&
-                        (command->arg_count == 3 || command->arg_count == 5);
-
-    return command->writes && command->first_key != 0 && !is_plain_set &&
-           strcmp(command->name, "mset") != 0 && strcmp(command->name, "setex") != 0 &&
-           strcmp(command->name, "psetex") != 0;
-}
-
-/* Only a delete does not wait for the rest of a hash, which includes its deadline. */
-static bool
-deletes_part(const ModelSight *sight)
-{
-    return sight->command != NULL &&
-           (strcmp(sight->command->name, "del") == 0 ||
-            strcmp(sight->command->name, "unlink") == 0) &&
-           orr_tap_has_only_part(sight->host->host->node, sight->key->name);
-}
-
-/* A member that has evicted a key fetches it before a write that depends on it. */
-static void
-check_fetch(const ModelSight *sight)
-{
-    const ModelKey *key = sight->key;
-    SimModel *model = sight->host->model;
-
-    if (sight->found->type != MODEL_NONE || key->evicted_ns < 0 || sight->command == NULL ||
-        model->has_parts || !must_fetch(sight->command) || key->base + 1 != key->writes->len ||
-        model->world->now_ns - key->tip->at_ns < ORR_NS_PER_S || !is_calm(sight->host)) {
-        return;
-    }
-    for (uint32_t i = 0; i < model->world->host_count; i++) {
-        const ModelHost *other = &model->hosts[i];
-        ModelDraft found;
-
-        /* A member does not answer if it has another `bus-key`, or has just restarted. */
-        if (!is_member(other, key) || machine_of(other) == NULL ||
-            strcmp(other->host->config.settings.bus_key,
-                   sight->host->host->config.settings.bus_key) != 0 ||
-            (other->host->boots > 1 && model->world->now_ns - other->restarted_ns < CALM_NS) ||
-            !sim_model_read(other->host, key, &found, NULL)) {
-            continue;
-        }
-        sim_model_expire(&found.data, sim_model_peak_ms(model, key->tip->at_ns) + 600);
-        if (found.data.type != MODEL_NONE) {
-            g_autofree char *data = sim_model_name_data(&found.data, sight->now_ms);
-
-            sim_model_fail(sight, "lww takes an evicted key for absent",
-                           "expected %s, which %s has", data, other->host->spec->name);
-        }
-    }
-}
-
-static bool
 is_all_at_risk(const ModelKey *key)
 {
     for (const ModelWrite *write = key->tip; write->parent != NULL; write = write->parent) {
@@ -634,9 +550,9 @@ sim_model_check(const ModelSight *sight)
         sim_model_lww_settle(model, key);
         /* A forgotten node has no part in a new base, and keeps the writes that only it has. */
         if (!is_adrift(model, key) && has_base(sight->host, key) &&
-            is_member(sight->host, key) && !deletes_part(sight)) {
+            is_member(sight->host, key) && !sim_model_deletes_part(sight)) {
             judge(sight, known_to(sight->host, key, false), false);
-            check_fetch(sight);
+            sim_model_check_fetch(sight);
         }
     }
 }
