@@ -50,7 +50,7 @@ log_wait_reason(const OrrNode *node)
         return "a later release, because this one cannot read the map in the log";
     }
     if (orr_id_is_none(&status.leader) && orr_consensus_may_have_old_log(node)) {
-        return "the log that another member follows: stop this restored node and remove raft.*";
+        return "one log, but members follow two: remove raft.* where the backup is older";
     }
     if (status.voter && status.waits_for != NULL) {
         return status.waits_for;
