@@ -212,6 +212,7 @@ orr_lww_cache_clear(OrrNode *node)
     if (node->lww.inside->cache.parts != NULL) {
         g_hash_table_unref(node->lww.inside->cache.parts);
     }
+    g_clear_pointer(&node->lww.inside->cache.emptied, g_hash_table_unref);
     orr_forwarded_fetch_clear(node);
     memset(&node->lww.inside->cache, 0, sizeof node->lww.inside->cache);
 }

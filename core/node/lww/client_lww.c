@@ -2,6 +2,7 @@
  * that only other members have. Some cannot be merged at all. */
 #include "node/lww/client_lww.h"
 
+#include "base/xxh3.h"
 #include "lww/writers.h"
 #include "node/clients/command_util.h"
 #include "node/clients/forward.h"
@@ -169,7 +170,9 @@ orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
         }
         return false;
     }
-    if ((needs_room && waits_for_room(node, client)) || !orr_reads_admit(node, context)) {
+    /* The room was there before the question. A second look would evict the fetched keys. */
+    if ((needs_room && !orr_reads_has_asked(client) && waits_for_room(node, client)) ||
+        !orr_reads_admit(node, context)) {
         return false;
     }
     node->lww.inside->cache.has_verdict = needs_room;
@@ -273,6 +276,34 @@ replaces_evicted(const OrrNode *node, const OrrCommandContext *context, const Or
                ORR_OK;
 }
 
+static gpointer
+hash_of_key(const OrrRecord *record)
+{
+    return GSIZE_TO_POINTER(orr_xxh3(record->key, record->slot));
+}
+
+/* A transaction cannot fetch another field of a spread hash once it has deleted the last one
+ * that this member has in the slot. */
+static void
+note_emptied(OrrNode *node, const OrrCommandContext *context, const OrrRecord *record)
+{
+    GHashTable **emptied = &node->lww.inside->cache.emptied;
+
+    if (record->kind == ORR_RECORD_DELETE_FIELD && orr_hashes_are_spread(context) &&
+        orr_transaction_is_running(context->client) && orr_lww_has_evicted(node->lww.machine)) {
+        *emptied = *emptied != NULL ? *emptied : g_hash_table_new(NULL, NULL);
+        (void)g_hash_table_add(*emptied, hash_of_key(record));
+    }
+}
+
+static bool
+has_emptied(const OrrNode *node, const OrrRecord *record)
+{
+    GHashTable *emptied = node->lww.inside->cache.emptied;
+
+    return emptied != NULL && g_hash_table_contains(emptied, hash_of_key(record));
+}
+
 void
 orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *record)
 {
@@ -287,11 +318,7 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
         orr_node_lww_flush_evicted(node);
         return;
     }
-    /* A transaction cannot fetch another field after it has deleted the last one here. */
-    if (record->kind == ORR_RECORD_DELETE_FIELD && orr_hashes_are_spread(context) &&
-        orr_transaction_is_running(context->client)) {
-        orr_lww_set_keeping_life(node->lww.machine, orr_lww_has_evicted(node->lww.machine));
-    }
+    orr_lww_set_keeping_life(node->lww.machine, has_emptied(node, record));
     if (replaces_evicted(node, context, record)) {
         write_record(
             node, context,
@@ -311,6 +338,8 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
     } else {
         write_record(node, context, record);
     }
+    orr_lww_set_keeping_life(node->lww.machine, false);
+    note_emptied(node, context, record);
 }
 
 /* Other members may have a key that this one has not yet got, or has evicted. The delete of
@@ -377,8 +406,9 @@ orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
                orr_reply_since(context->reply, at).data[0] != '-') {
         flush_expired(node, context->slot);
     }
-    if (!orr_transaction_is_running(context->client) && orr_node_lww(node) != NULL) {
-        orr_lww_set_keeping_life(node->lww.machine, false);
+    if (!orr_transaction_is_running(context->client) &&
+        node->lww.inside->cache.emptied != NULL) {
+        g_hash_table_remove_all(node->lww.inside->cache.emptied);
     }
     failure = orr_node_lww_take_failure(node);
     if (failure != NULL) {

@@ -511,6 +511,12 @@ fetches(const OrrClient *client, OrrBytes key)
 }
 
 bool
+orr_reads_has_asked(const OrrClient *client)
+{
+    return client->park_until != 0 && client->reads != NULL && client->reads->read.body != NULL;
+}
+
+bool
 orr_reads_are_fetching(const OrrNode *node, OrrBytes key)
 {
     for (guint i = 0; i < node->clients.waiting->len; i++) {
@@ -591,7 +597,8 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     }
     if (absent == NULL && !evicted.has_part && needed == 0 &&
         (client->reads == NULL ||
-         (context->command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_WRITE)) == 0)) {
+         (client->reads->round == 0 &&
+          (context->command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_WRITE)) == 0))) {
         return true;
     }
     reads = present_reads(node, client);

@@ -158,6 +158,8 @@ typedef struct OrrLwwInside {
     struct {
         GHashTable *parts;  /* of cache.c, by a hash of the key; never walked; or NULL */
         GPtrArray *fetches; /* of forwarded_fetch.c, the oldest first; or NULL */
+        /* The running transaction has deleted fields of these spread hashes; or NULL. */
+        GHashTable *emptied;
         GQueue due;         /* the same parts, by time */
         unsigned persisted; /* So many parts have `is_persisted`. */
         bool takes_whole;   /* the machine merges whole keys now */

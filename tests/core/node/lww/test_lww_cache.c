@@ -587,7 +587,23 @@ test_a_part_is_not_passed_on_as_the_whole(void)
     box_free(box);
 }
 
+/* The key that the transaction reads takes the member over its limit. */
+static void
+test_a_transaction_keeps_the_key_that_it_has_fetched(void)
+{
+    Box *box = boot_caches(1);
+
+    T_STR_EQ(await(box, 1, "SETRANGE {k}big 399999 x"), "400000");
+    T_EQ(flood(box, 0, ""), 0);
+    (void)say(box, 0, "LWW READ ALL;MULTI;STRLEN {k}big;SET {k}x 1;EXEC");
+    box_run(box, 5 * SECOND);
+
+    T_STR_EQ(heard(box), "OK OK QUEUED QUEUED 400000 OK");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_transaction_keeps_the_key_that_it_has_fetched),
     TEST(test_a_cache_fetches_only_hashes_that_fit),
     TEST(test_a_part_is_not_passed_on_as_the_whole),
     TEST(test_a_part_stays_hidden_after_a_restart),

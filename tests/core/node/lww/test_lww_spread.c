@@ -108,7 +108,22 @@ test_a_delete_takes_a_string_and_the_evicted_hash_of_its_name(void)
     }
 }
 
+static void
+test_a_transaction_keeps_only_the_life_that_it_has_emptied(void)
+{
+    Box *box = boot_pair("SET evicted 1;HSET other f 1;HSET h f old;EXPIRE h 10");
+
+    evict(box, "evicted");
+    T_STR_EQ(say(box, 0, "HDEL h f"), "1");
+    (void)say(box, 0, "MULTI;HDEL other f;HSET h f new;EXEC");
+    box_run(box, 20 * SECOND);
+
+    T_EVERYWHERE(box, "HGET h f", "new");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_transaction_keeps_only_the_life_that_it_has_emptied),
     TEST(test_a_write_keeps_the_evicted_fields_of_its_slot),
     TEST(test_a_string_leaves_the_hash_of_its_name),
     TEST(test_a_delete_takes_a_string_and_the_evicted_hash_of_its_name),
