@@ -120,7 +120,8 @@ fields of several slots (*HGETALL*, *HLEN*, *HSCAN*; *HSET*, *HMGET* and *HDEL* 
 strings. With _spread-commands: refuse_ the commands for hashes are refused. The others then ask only the node of the key's name: it refuses
 them if it has fields of that hash, and otherwise finds no key, so *DEL* answers 0 and leaves the hash.
 
-These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. If a
+These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. *HSET*,
+*HMGET* and *HDEL* with fields of several slots run field by field. If a
 shard fails or refuses (OOM, NOREPLICAS), the client gets its error, the other shards may have run the command, and it can be repeated. Each part of
 the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without them. While a slot has lost its owner, as after
 *CLUSTER DELSLOTS*, they are refused. If a renewal or *PERSIST* reaches one shard before the old deadline and another after it, the
@@ -135,7 +136,7 @@ Other differences from an ordinary hash:
   on either node. After 5 s or _node-timeout_, whichever is less, they fail with IOERR; repeat them with *REPLACE*.
 - *RENAME* is refused, because repeating it after a partial failure would lose fields. Use *COPY*, then *DEL*.
 - *SET* or *RENAME* to the name of such a hash deletes only its fields in the slot of that name, and *HSET* on the name of a string is refused only for fields of
-  the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL* and *DUMP* answer WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.
+  the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL*, *DUMP* and *COPY* answer WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot, and see no others.
   A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise
   such a command finds no key. *WATCH* sees only the fields that its node has.

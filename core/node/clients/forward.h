@@ -19,6 +19,8 @@
 
 #include "node/internal.h"
 
+#define ORR_ERROR_STRING_AND_HASH "WRONGTYPE This name is both a string and a hash"
+
 #define ORR_FORWARDS_MAX 10000u
 #define ORR_FORWARD_PARTS_MAX 4096u
 #define ORR_FORWARD_PATIENCE (5 * ORR_NS_PER_S)

@@ -216,7 +216,7 @@ merge_dumps(GByteArray *const *answers, size_t count, OrrReply *reply)
         }
     }
     if (string.size > 0 && fields.count > 0) {
-        orr_reply_error(reply, "WRONGTYPE This name is both a string and a hash");
+        orr_reply_error(reply, ORR_ERROR_STRING_AND_HASH);
         return;
     }
     if (string.size > 0) {

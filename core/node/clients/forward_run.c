@@ -120,6 +120,8 @@ run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, bool only_fie
     g_autoptr(GArray) groups = g_array_new(false, true, sizeof(unsigned));
     OrrBytes key = item->args[1];
 
+    orr_node_group_begin(
+        node); /* A crash or failover leaves the change of all parts or none. */
     for (uint32_t slot = next_slot(node, item, 0); slot < ORR_SLOT_COUNT;
          slot = next_slot(node, item, slot + 1)) {
         if (!only_fields || !has_string(node, slot, key)) {
@@ -130,6 +132,7 @@ run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, bool only_fie
             g_ptr_array_add(answers, one);
         }
     }
+    orr_node_group_end(node, node->out);
     if (answers->len == 0 && only_fields) {
         orr_reply_integer(node->reply, -2);
         return;

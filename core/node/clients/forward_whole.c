@@ -136,6 +136,8 @@ bool
 orr_whole_is_refused(const OrrNode *node, const OrrForward *forward, OrrReply *reply)
 {
     bool has_source = has_key(forward, ORR_PARTS_OF_SOURCE);
+    bool copies_string =
+        !renames(forward->command) && has_type(forward, ORR_PARTS_OF_SOURCE, "+string\r\n");
     bool is_busy = !forward->overwrites && has_key(forward, ORR_PARTS_OF_TARGET);
 
     for (guint i = 0; i < forward->parts->len; i++) {
@@ -147,9 +149,11 @@ orr_whole_is_refused(const OrrNode *node, const OrrForward *forward, OrrReply *r
             return true;
         }
     }
-    /* A string lives in the slot of its name, so its node cannot copy it to another shard. */
-    if (!renames(forward->command) && has_type(forward, ORR_PARTS_OF_SOURCE, "+string\r\n") &&
-        !have_one_owner(node, forward->slot, forward->target_slot)) {
+    if (copies_string && has_hash(forward, ORR_PARTS_OF_SOURCE)) {
+        orr_reply_error(reply, ORR_ERROR_STRING_AND_HASH);
+    } else if (copies_string && !have_one_owner(node, forward->slot, forward->target_slot)) {
+        /* A string lives in the slot of its name, so its node cannot copy it to another shard.
+         */
         orr_reply_error(reply, ORR_ERROR_CROSSSLOT);
     } else if (renames(forward->command) && !has_source) {
         orr_reply_error(reply, ORR_ERROR_NO_KEY);

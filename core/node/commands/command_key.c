@@ -283,6 +283,20 @@ copy_options(OrrCommandContext *context, bool *replace)
     return database == 0;
 }
 
+static bool
+is_string_and_hash(OrrCommandContext *context, OrrBytes key)
+{
+    const OrrNode *node = orr_command_node(context);
+    uint16_t own = orr_slot_of_key(key);
+    OrrValue value;
+
+    return orr_keyspace_get(context->keyspace, own, key, orr_lookup_ms(context), &value) ==
+               ORR_OK &&
+           value.type == ORR_KEY_STRING &&
+           (orr_whole_next(node, key, 0) < own ||
+            orr_whole_next(node, key, own + 1u) < ORR_SLOT_COUNT);
+}
+
 static void
 run_copy(OrrCommandContext *context)
 {
@@ -299,7 +313,10 @@ run_copy(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR source and destination objects are the same");
         return;
     }
-
+    if (orr_hashes_are_spread(context) && is_string_and_hash(context, from)) {
+        orr_reply_error(context->reply, ORR_ERROR_STRING_AND_HASH);
+        return;
+    }
     if (context->part) {
         copy_parts(context, from, to);
         return;

@@ -24,6 +24,7 @@ delete_fields(OrrNode *node, const OrrRecord *hash, OrrEffects *out)
 
     (void)orr_keyspace_scan_fields(node->keyspace, hash->slot, hash->key, 0, SIZE_MAX,
                                    list_field, &list);
+    orr_node_group_begin(node); /* A successor must not take the rest for the whole part. */
     for (guint i = 0; i < names->len; i++) {
         gsize size = 0;
         const void *name = g_bytes_get_data(g_ptr_array_index(names, i), &size);
@@ -34,6 +35,7 @@ delete_fields(OrrNode *node, const OrrRecord *hash, OrrEffects *out)
 
         orr_node_write(node, &record, out);
     }
+    orr_node_group_end(node, out);
 }
 
 /* One field says when all expire. */

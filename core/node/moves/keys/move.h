@@ -514,6 +514,8 @@ bool orr_in_is_from(const OrrNode *node, const OrrCellName *cell, const OrrId *s
 OrrArrival *orr_in_asked(const OrrNode *node, uint64_t question);
 /* The object is to be served from now on; or (`keep` false) is thrown away. */
 void orr_in_resolve(OrrNode *node, const OrrCellName *cell, bool keep, OrrEffects *out);
+/* True if the transfer of the key lacks its last piece. This node will not keep that copy. */
+bool orr_in_is_incomplete(const OrrNode *node, const OrrCellName *cell);
 void orr_in_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_in_deadline(const OrrNode *node);
 void orr_in_drop_all(OrrNode *node);

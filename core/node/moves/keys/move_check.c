@@ -145,7 +145,7 @@ add_question(OrrNode *node, const OrrId *source, const OrrCellName *cell, GByteA
     (void)look_at(node, cell, &copy);
     if (orr_out_transfer_of(node, cell) != NULL) { /* on its way back: what came is a copy */
         copy.version = UINT64_MAX;
-    } else if (may_seem_newer(node, source, cell, &copy)) {
+    } else if (orr_in_is_incomplete(node, cell) || may_seem_newer(node, source, cell, &copy)) {
         copy.version = 0;
     }
     orr_store_u64(text, copy.version);

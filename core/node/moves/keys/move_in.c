@@ -227,6 +227,15 @@ orr_in_drop_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
     }
 }
 
+bool
+orr_in_is_incomplete(const OrrNode *node, const OrrCellName *cell)
+{
+    g_autoptr(GBytes) bytes = orr_cell_bytes(cell->slot, cell->key);
+    const OrrArrival *arrival = g_hash_table_lookup(node->moves->staged, bytes);
+
+    return arrival != NULL && !arrival->whole;
+}
+
 void
 orr_in_resolve(OrrNode *node, const OrrCellName *cell, bool keep, OrrEffects *out)
 {

@@ -196,7 +196,26 @@ test_a_field_without_a_value_is_refused(void)
     box_free(box);
 }
 
+/* The field f lies in the shard of the string, and the field a in another. */
+static void
+test_a_name_of_two_types_is_not_copied(void)
+{
+    static const char *const FIELDS[] = {"HSET {b}from f 1", "HSET {b}from a 1"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
+        Box *box = rig(ORR_SPREAD_GATHER);
+
+        T_STR_EQ(ask(box, 0, "SET {b}from text"), "+OK\r\n");
+        T_STR_EQ(ask(box, 0, FIELDS[i]), ":1\r\n");
+
+        T_TRUE(g_str_has_prefix(ask(box, 0, "COPY {b}from {f}to"), "-WRONGTYPE"));
+        T_STR_EQ(ask(box, 0, "EXISTS {f}to"), ":0\r\n");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_name_of_two_types_is_not_copied),
     TEST(test_a_field_without_a_value_is_refused),
     TEST(test_a_copy_of_a_string_is_atomic),
     TEST(test_wait_does_not_confirm_a_write_after_ask),
