@@ -269,7 +269,9 @@ def failover(kind, ports):
     if not wait_for(lambda: run.poll() is not None, 80):
         run.terminate()
     out = run.communicate(timeout=20)[0]
-    check(run.returncode == 0 and "failed and tried again" in out, f"{kind}: the source dies, and all slots move", out[-1500:],
+    # No move fails if the successor is elected before the next slot of that source is due.
+    met_failure = "failed and tried again" in out or "has taken over from" in out
+    check(run.returncode == 0 and met_failure, f"{kind}: the source dies, and all slots move", out[-1500:],
           *(ask(port, "CLUSTER", "NODES") for port in (ports[0], ports[5])))
     check(wait_for(lambda: all(b"cluster_state:ok" in ask(port, "CLUSTER", "INFO") for port in ports if port != ports[1]), 20),
           f"{kind}: the cluster is whole")
