@@ -3,15 +3,15 @@
 #
 # Source: a trial of the steps for recovery.
 #
-# Shows: the others wait for the entries of that replica.
+# Shows: no node can tell which log is the newer one.
 #
-# Must hold: the log of the majority counts, and the cluster serves.
+# Must hold: the nodes name the way out, and serve after it.
 
 scenario: one backup has a replaced log
 version: 1
 source: a trial of the steps for recovery
-shows: the others wait for the entries of that replica
-holds: the log of the majority counts, and the cluster serves
+shows: no node can tell which log is the newer one
+holds: the nodes name the way out, and serve after it
 seed: 1..3
 run: 18s
 cluster:
@@ -28,6 +28,8 @@ timeline:
   - 3s: kill n1..n6 losing raft restart after 0s
   - 9s: kill n1..n5 taking a backup restart after 0s
   - 11s: kill n1..n6 restoring the backup restart after 0s
+  - 13s: expect n1 answers CLUSTER INFO -> *remove raft.*
+  - 13.5s: kill n6 losing raft restart after 0s
 always:
   - at most one node serves writes of a slot
 finally:

@@ -362,7 +362,7 @@ bool orr_forks_yields_to(const OrrNode *node, const OrrPulseLog *log);
 /* restored.c */
 /* True if this node is restored, and has found no leader within a node timeout. */
 bool orr_consensus_awaits_answers(const OrrNode *node);
-/* True if this node is restored, and a member of its map follows another log. */
+/* True if this node is restored, and a member follows another log. */
 bool orr_consensus_may_have_old_log(const OrrNode *node);
 const OrrId *orr_consensus_unmet_mate(const OrrNode *node);
 void orr_consensus_update_trust(OrrNode *node);

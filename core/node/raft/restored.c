@@ -14,34 +14,30 @@ has_member_with_more(const OrrNode *node)
 
     for (size_t i = 0; i < members->count; i++) {
         if (orr_member_counts(members->list[i]) &&
-            members->list[i]->probe.restore.applied > node->consensus->map->index &&
-            (orr_cluster_map_member(node->consensus->map, &members->list[i]->id) == NULL ||
-             !orr_consensus_peer(node, &members->list[i]->id)->has_other_log)) {
+            members->list[i]->probe.restore.applied > node->consensus->map->index) {
             return true;
         }
     }
     return false;
 }
 
-/* The cluster may have founded that log after the copy was made. If only restored members
- * follow it, the log of the majority counts. */
+/* The cluster may have founded that log after the copy was made. No majority can decide between
+ * the two, because the nodes of each log know other members. */
 bool
 orr_consensus_may_have_old_log(const OrrNode *node)
 {
-    const GArray *rows = node->consensus->map->members;
-    guint rivals = 0;
+    const OrrMembers *members = node->context.members;
 
-    for (guint i = 0; node->context.restore_stage == ORR_RESTORE_ASKS_MAP && i < rows->len;
-         i++) {
-        const OrrMember *member = orr_members_find(
-            node->context.members, &g_array_index(rows, OrrClusterMember, i).id);
+    for (size_t i = 0;
+         node->context.restore_stage == ORR_RESTORE_ASKS_MAP && i < members->count; i++) {
+        const OrrMember *member = members->list[i];
 
-        if (member != NULL && member != orr_node_self(node) && orr_member_counts(member) &&
+        if (member != members->self && orr_member_counts(member) &&
             orr_consensus_peer(node, &member->id)->has_other_log) {
-            rivals += member->probe.restore.trusts_data ? rows->len : 1;
+            return true;
         }
     }
-    return rivals > 0 && 2 * rivals >= rows->len;
+    return false;
 }
 
 static bool
