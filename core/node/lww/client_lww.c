@@ -144,6 +144,14 @@ waits_for_room(OrrNode *node, OrrClient *client)
     return waits;
 }
 
+/* A second search for room would evict the keys that the command has fetched for its reads. */
+static bool
+keeps_verdict(OrrNode *node, const OrrClient *client)
+{
+    return node->config.settings.maxmemory_policy != ORR_EVICTION_NONE &&
+           orr_reads_has_asked(client, &node->lww.inside->cache.has_room);
+}
+
 bool
 orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
 {
@@ -170,8 +178,7 @@ orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
         }
         return false;
     }
-    /* The room was there before the question. A second look would evict the fetched keys. */
-    if ((needs_room && !orr_reads_has_asked(client) && waits_for_room(node, client)) ||
+    if ((needs_room && !keeps_verdict(node, client) && waits_for_room(node, client)) ||
         !orr_reads_admit(node, context)) {
         return false;
     }

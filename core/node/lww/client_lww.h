@@ -25,8 +25,9 @@ void orr_client_lww_prefetch(OrrNode *node);
 
 /* The part of orr_client_lww_admits() that waits for other members. */
 bool orr_reads_admit(OrrNode *node, const OrrCommandContext *context);
-/* True if the command waits, and has asked the mates for a read level. */
-bool orr_reads_has_asked(const OrrClient *client);
+/* True if the command waits, and has asked the mates for a read level. `*had_room` is then
+ * set to the verdict on `maxmemory` at that time. */
+bool orr_reads_has_asked(const OrrClient *client, bool *had_room);
 /* True if a write waits for the versions of this key. The key must not be evicted then: a newer
  * write may have arrived after an answer, and the answer alone would undo it. */
 bool orr_reads_are_fetching(const OrrNode *node, OrrBytes key);

@@ -49,6 +49,7 @@ struct OrrReads {
     GByteArray *missing; /* the tokens of those that sent no versions */
     bool one_field;
     OrrQuestion read;    /* The reads of the command that waits have asked this. */
+    bool had_room;       /* The member was within `maxmemory` then. */
     bool was_too_large;  /* A mate has left its versions out because of their size. */
     GByteArray *asked;   /* the question of a write; NULL: a read waits */
     GByteArray *fetched; /* the versions for that write */
@@ -286,6 +287,7 @@ ask_for_read(OrrNode *node, const OrrCommandContext *context)
     ask_mates(node, context->client, orr_array_bytes(question.body), question.one_field, 0);
     g_clear_pointer(&reads->read.body, g_byte_array_unref);
     reads->read = question;
+    reads->had_room = node->lww.inside->cache.has_room;
 }
 
 /* Versions cannot tell a mate that its key was deleted, once the delete is dropped. The mate
@@ -511,9 +513,13 @@ fetches(const OrrClient *client, OrrBytes key)
 }
 
 bool
-orr_reads_has_asked(const OrrClient *client)
+orr_reads_has_asked(const OrrClient *client, bool *had_room)
 {
-    return client->park_until != 0 && client->reads != NULL && client->reads->read.body != NULL;
+    if (client->park_until == 0 || client->reads == NULL || client->reads->read.body == NULL) {
+        return false;
+    }
+    *had_room = client->reads->had_room;
+    return true;
 }
 
 bool

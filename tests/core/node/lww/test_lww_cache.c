@@ -602,7 +602,28 @@ test_a_transaction_keeps_the_key_that_it_has_fetched(void)
     box_free(box);
 }
 
+/* All transactions ask the mates before the first one writes. */
+static void
+test_transactions_that_wait_respect_maxmemory(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.maxmemory = 1u << 20;
+    box = boot(1, settings);
+    box->nodes[1].paused = true;
+    for (int i = 0; i < 20; i++) {
+        (void)say(box, 0, "LWW READ ALL;MULTI;STRLEN {k};SETRANGE {k}%d 200000 x;EXEC", i);
+    }
+    box_resume(box, 1);
+    box_run(box, SECOND);
+
+    T_TRUE(box_view(box, 0).key_count > 0 && box_view(box, 0).key_count < 10);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_transactions_that_wait_respect_maxmemory),
     TEST(test_a_transaction_keeps_the_key_that_it_has_fetched),
     TEST(test_a_cache_fetches_only_hashes_that_fit),
     TEST(test_a_part_is_not_passed_on_as_the_whole),
