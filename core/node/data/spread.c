@@ -51,10 +51,20 @@ expire_by_field(const OrrValue *field, void *context)
     return false;
 }
 
+OrrRecord
+orr_spread_expiry(const OrrNode *node, const OrrRecord *expire)
+{
+    OrrRecord by_field = *expire;
+
+    (void)orr_keyspace_scan_fields(node->keyspace, expire->slot, expire->key, 0, 1,
+                                   expire_by_field, &by_field);
+    return by_field;
+}
+
 bool
 orr_spread_write(OrrNode *node, const OrrRecord *record, OrrEffects *out)
 {
-    OrrRecord by_field = *record;
+    OrrRecord by_field;
     OrrValue value;
 
     if (orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &value) !=
@@ -66,8 +76,7 @@ orr_spread_write(OrrNode *node, const OrrRecord *record, OrrEffects *out)
         delete_fields(node, record, out);
         return true;
     }
-    (void)orr_keyspace_scan_fields(node->keyspace, record->slot, record->key, 0, 1,
-                                   expire_by_field, &by_field);
+    by_field = orr_spread_expiry(node, record);
     orr_node_write(node, &by_field, out);
     return true;
 }

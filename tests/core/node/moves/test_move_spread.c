@@ -37,7 +37,7 @@ fields_at(const Box *box, size_t index, uint16_t slot)
 /* The successor of the source lacks the newest fields, so its hash seems older than the part
  * that has arrived. */
 static void
-test_an_incomplete_copy_replaces_nothing(void)
+interrupt_move(bool target_fails)
 {
     Box *box = rig_with_hash(1);
     g_autofree char *line = migrate_line(box, "{b}h");
@@ -59,11 +59,23 @@ test_an_incomplete_copy_replaces_nothing(void)
     box_run(box, 10 * ORR_NS_PER_MS);
     T_TRUE(fields_at(box, TARGET, SLOT_NUMBER) >= 200);
     T_TRUE(fields_at(box, TARGET, SLOT_NUMBER) < FIELDS);
+    if (target_fails) {
+        box_kill(box, TARGET);
+        box->nodes[TARGET].refuses = false;
+        box_boot(box, TARGET);
+    }
     box_heal(box);
     box_run(box, 30 * ORR_NS_PER_S);
 
     T_STR_EQ(ask(box, SOURCE_REPLICA, "HLEN {b}h"), ":3000\r\n");
     box_free(box);
+}
+
+static void
+test_an_incomplete_copy_replaces_nothing(void)
+{
+    interrupt_move(false);
+    interrupt_move(true);
 }
 
 static void
