@@ -106,7 +106,9 @@ orr_forward_add_shards_of(const OrrNode *node, OrrForward *forward, GBytes *word
     const OrrMembers *members = node->context.members;
 
     for (size_t i = 0; i < members->shard_count; i++) {
-        if (members->shards[i]->slot_count > 0) {
+        /* The table of members learns of a shard's first slots only later in the step. */
+        if (members->shards[i]->slot_count > 0 ||
+            orr_slotmap_count(node->context.slotmap, &members->shards[i]->id) > 0) {
             OrrForwardPart *part = orr_forward_add_words(forward, words, group);
 
             part->all = true;
