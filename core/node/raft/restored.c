@@ -28,8 +28,12 @@ orr_consensus_may_have_old_log(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    for (size_t i = 0;
-         node->context.restore_stage == ORR_RESTORE_ASKS_MAP && i < members->count; i++) {
+    /* A node with an empty map has given up its old log. */
+    if (node->context.restore_stage != ORR_RESTORE_ASKS_MAP ||
+        node->consensus->map->members->len == 0) {
+        return false;
+    }
+    for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
         if (member != members->self && orr_member_counts(member) &&
