@@ -26,7 +26,7 @@ connect(Box *box, size_t index, uint64_t client)
     T_EQ(box_event(box, index, &up), ORR_OK);
 }
 
-/* What a connection says, and all that the cluster's clients hear at once. */
+/* Sends the line on that connection, and returns all replies and pushes of the same step. */
 static inline const char *
 say(Box *box, size_t index, uint64_t client, const char *line)
 {
