@@ -23,7 +23,7 @@ const SimHuntRow sim_hunt_contention_machines[] = {
 #define HOT_KEYS                                                                               \
     "rate {50|100|200}/s  keys uniform {1|2|4}  only slots {first-slot}  retries 0  timeout "  \
     "{50|300}ms  mix {counters|hashes|strings} {1|3} expiries {1|3}{|| renames 2|"             \
-    " transactions 2| renames 1 transactions 1| copies 3| edits 3}"
+    " transactions 2| renames 1 transactions 1| copies 3| edits 3| {types|watches} 3}"
 
 const SimHuntRow sim_hunt_contention_fleets[] = {
     {100, "sites: clients {3|4|6}  {lww-place}  shared  " HOT_KEYS, HUNT_LWW, 0,

@@ -15,7 +15,9 @@ const SimHuntWord sim_hunt_lists[] = {
      "copies 3 {edits|expiries|hashes} 2|edits 3 {counters|expiries|hashes} 2|"
      "strings 3 hashes 2 counters 2 expiries 3|counters 2 strings 1 expiries 1|hashes 2 "
      "expiries 1|"
-     "strings 2 renames 1 transactions 2|strings 4 large 1}"},
+     "strings 2 renames 1 transactions 2|strings 4 large 1|"
+     "hashes 2 wide 1|strings 2 bits 1|types 2 {expiries|copies} 1|"
+     "watches 2 {strings 1 hashes 1|counters 1 expiries 2|copies 1 edits 1}}"},
     {"fsync", "{always|everysec|no}"},
     {"policy", "{allkeys-lru|allkeys-lru|allkeys-lfu|allkeys-random|volatile-lru|volatile-lfu|"
                "volatile-random|volatile-ttl|noeviction}"},
@@ -192,7 +194,7 @@ const SimHuntRow sim_hunt_fleets[] = {
 #define SMALL_MIX                                                                              \
     "mix {set 3 get 2 del 1|set 1 get 2 del 2|hset 3 hget 2 hdel 1|counters 2 hashes "         \
     "1|strings 2 counters 1 hashes 1 expiries 2|strings 1 renames 1 transactions 1|copies 1 "  \
-    "edits 1}"
+    "edits 1|{wide 1|bits 1|types 1|watches 2 strings 1 expiries 1}}"
 
 const SimHuntRow sim_hunt_small_fleets[] = {
     {90,

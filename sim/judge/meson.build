@@ -43,6 +43,7 @@ sim_sources += files(
   'model_spread.c',
   'model_tap.c',
   'model_warm.c',
+  'model_watch.c',
   'raft_rules.c',
   'script.c',
   'short_text.c',

@@ -333,6 +333,7 @@ sim_model_new(SimWorld *world)
         .writes = g_ptr_array_new(),
         .requests = g_hash_table_new_full(NULL, NULL, NULL, g_free),
         .budgets = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL),
+        .watches = sim_model_watches_new(),
         .peaks = g_array_new(FALSE, FALSE, sizeof(ModelPeak)),
         .answers = g_array_new(FALSE, FALSE, sizeof(ModelAnswer)),
         .run = {.operands = g_new(ModelOperand, MODEL_KEYS_MAX + 1), .reply = g_string_new("")},
@@ -370,6 +371,7 @@ sim_model_free(SimModel *model)
     g_ptr_array_unref(model->keys);
     g_ptr_array_unref(model->writes);
     g_array_unref(model->peaks);
+    g_array_unref(model->watches);
     g_hash_table_unref(model->requests);
     g_hash_table_unref(model->budgets);
     g_array_unref(model->answers);
@@ -387,6 +389,7 @@ sim_model_on_boot(SimHost *host)
 
     if (self != NULL) {
         orr_tap_attach(host->node, &self->tap);
+        sim_model_forget_watches(self);
         sim_model_begin_term(self);
         if (host->boots > 1) {
             sim_model_note_restart(self);

@@ -2,6 +2,8 @@
  * them. Each function returns false for a form of its command that it does not know. */
 #include "model_state.h"
 
+#define OFFSET_MAX (1 << 20) /* The model leaves larger ones to the tests of the commands. */
+
 static const ModelText NO_NAME;
 
 /* ---- words and replies */
@@ -379,18 +381,40 @@ run_getex(ModelRun *run)
     return run_get(run);
 }
 
-/* Writes the last argument behind the string, or over its beginning. */
+/* Returns a copy of the string, filled up with zeros to `size_min` bytes. */
+static GString *
+copy_string(const ModelOperand *operand, size_t size_min)
+{
+    GString *whole = g_string_new(NULL);
+
+    if (operand->expected.data.type != MODEL_NONE) {
+        g_string_append_len(whole, (const char *)operand->string.data,
+                            (gssize)operand->string.size);
+    }
+    while (whole->len < size_min) {
+        g_string_append_c(whole, 0);
+    }
+    return whole;
+}
+
 static bool
-edit_string(ModelRun *run, bool appends)
+offset_at(const ModelRun *run, size_t index, size_t *offset)
+{
+    int64_t number = 0;
+    bool is_valid = number_at(run, index, &number) && number >= 0 && number < OFFSET_MAX;
+
+    *offset = (size_t)number;
+    return is_valid;
+}
+
+/* Writes the last argument into the string. */
+static bool
+edit_string(ModelRun *run, size_t offset)
 {
     OrrBytes part = run->command->args[run->command->arg_count - 1];
-    g_autoptr(GString) whole = g_string_new(NULL);
+    g_autoptr(GString) whole = copy_string(run->operands, offset);
 
-    if (data_of(run)->type != MODEL_NONE) {
-        g_string_append_len(whole, (const char *)run->string.data, (gssize)run->string.size);
-    }
-    g_string_overwrite_len(whole, appends ? whole->len : 0, (const char *)part.data,
-                           (gssize)part.size);
+    g_string_overwrite_len(whole, offset, (const char *)part.data, (gssize)part.size);
     replace(run->operands, sim_model_text(orr_bytes(whole->str, whole->len)),
             data_of(run)->deadline_ms);
     return say_number(run, (int64_t)whole->len);
@@ -399,13 +423,81 @@ edit_string(ModelRun *run, bool appends)
 static bool
 run_append(ModelRun *run)
 {
-    return edit_string(run, true);
+    return edit_string(run, data_of(run)->count > 0 ? data_of(run)->items->value.size : 0);
 }
 
 static bool
 run_setrange(ModelRun *run)
 {
-    return word_is(run, 2, "0") && run->command->args[3].size > 0 && edit_string(run, false);
+    size_t offset;
+
+    return offset_at(run, 2, &offset) && run->command->args[3].size > 0 &&
+           edit_string(run, offset);
+}
+
+/* Writes `width` bits, the highest first, and answers with the old ones. */
+static bool
+edit_bits(ModelRun *run, size_t offset, unsigned width, int64_t bits)
+{
+    g_autoptr(GString) whole = copy_string(run->operands, (offset + width + 7) / 8);
+    const ModelItem *item = sim_model_item(data_of(run), &NO_NAME);
+    int64_t old = 0;
+    ModelText result;
+
+    for (size_t at = offset; at < offset + width; at++) {
+        uint8_t *byte = (uint8_t *)&whole->str[at / 8];
+        uint8_t mask = (uint8_t)(0x80u >> at % 8);
+
+        old = 2 * old + ((*byte & mask) != 0);
+        *byte = (bits >> (offset + width - 1 - at) & 1) != 0 ? *byte | mask : *byte & ~mask;
+    }
+    result = sim_model_text(orr_bytes(whole->str, whole->len));
+    if (item == NULL || !sim_model_same_text(&item->value, &result)) {
+        replace(run->operands, result, data_of(run)->deadline_ms);
+    }
+    return say_number(run, old);
+}
+
+static bool
+run_setbit(ModelRun *run)
+{
+    size_t offset;
+
+    return offset_at(run, 2, &offset) && word_is(run, 3, "1") && edit_bits(run, offset, 1, 1);
+}
+
+static bool
+run_bitfield(ModelRun *run)
+{
+    size_t offset;
+    int64_t bits;
+
+    return word_is(run, 2, "set") && word_is(run, 3, "u8") && offset_at(run, 4, &offset) &&
+           number_at(run, 5, &bits) && bits >= 0 && bits <= UINT8_MAX && say(run, "[1]") &&
+           edit_bits(run, offset, 8, bits);
+}
+
+static bool
+run_bitop(ModelRun *run)
+{
+    g_autoptr(GString) first = NULL;
+    g_autoptr(GString) whole = NULL;
+
+    if (!word_is(run, 1, "xor") || run->operands[1].expected.data.type == MODEL_HASH ||
+        run->operands[2].expected.data.type == MODEL_HASH) {
+        return false;
+    }
+    first = copy_string(&run->operands[1], 0);
+    whole = copy_string(&run->operands[2], first->len);
+    for (size_t i = 0; i < first->len; i++) {
+        whole->str[i] ^= first->str[i];
+    }
+    if (whole->len > 0) {
+        replace(run->operands, sim_model_text(orr_bytes(whole->str, whole->len)), 0);
+    } else if (data_of(run)->type != MODEL_NONE) {
+        delete_key(run->operands);
+    }
+    return say_number(run, (int64_t)whole->len);
 }
 
 static bool
@@ -634,26 +726,48 @@ static const struct {
     ModelType type; /* that the key must have if it exists; MODEL_NONE: any */
     bool (*run)(ModelRun *run);
 } COMMANDS[] = {
-    {"get", 2, MODEL_STRING, run_get},         {"set", 0, MODEL_NONE, run_set},
-    {"del", 0, MODEL_NONE, run_del},           {"unlink", 0, MODEL_NONE, run_del},
-    {"exists", 2, MODEL_NONE, run_exists},     {"pexpire", 0, MODEL_NONE, run_pexpire},
-    {"persist", 2, MODEL_NONE, run_persist},   {"pttl", 2, MODEL_NONE, run_pttl},
-    {"rename", 3, MODEL_NONE, run_rename},     {"mget", 0, MODEL_NONE, run_mget},
-    {"mset", 0, MODEL_NONE, run_mset},         {"getdel", 2, MODEL_STRING, run_getdel},
-    {"getex", 0, MODEL_STRING, run_getex},     {"append", 3, MODEL_STRING, run_append},
-    {"strlen", 2, MODEL_STRING, run_strlen},   {"incr", 2, MODEL_STRING, run_incr},
-    {"incrby", 3, MODEL_STRING, run_incrby},   {"decrby", 3, MODEL_STRING, run_decrby},
-    {"hincrby", 4, MODEL_HASH, run_hincrby},   {"hset", 0, MODEL_HASH, run_hset},
-    {"hsetnx", 4, MODEL_HASH, run_hsetnx},     {"hget", 3, MODEL_HASH, run_hget},
-    {"hdel", 3, MODEL_HASH, run_hdel},         {"hgetall", 2, MODEL_HASH, run_hgetall},
-    {"hpexpire", 6, MODEL_HASH, run_hpexpire}, {"hpersist", 5, MODEL_HASH, run_hpersist},
-    {"hpttl", 5, MODEL_HASH, run_hpttl},       {"pexpireat", 0, MODEL_NONE, run_pexpireat},
-    {"renamenx", 3, MODEL_NONE, run_rename},   {"copy", 0, MODEL_NONE, run_copy},
-    {"restore", 0, MODEL_NONE, run_restore},   {"msetnx", 0, MODEL_NONE, run_msetnx},
-    {"setnx", 3, MODEL_NONE, run_msetnx},      {"getset", 3, MODEL_STRING, run_getset},
-    {"psetex", 4, MODEL_NONE, run_psetex},     {"setrange", 4, MODEL_STRING, run_setrange},
-    {"hgetex", 7, MODEL_HASH, run_hgetex},     {"hgetdel", 5, MODEL_HASH, run_hgetdel},
+    {"get", 2, MODEL_STRING, run_get},
+    {"set", 0, MODEL_NONE, run_set},
+    {"del", 0, MODEL_NONE, run_del},
+    {"unlink", 0, MODEL_NONE, run_del},
+    {"exists", 2, MODEL_NONE, run_exists},
+    {"pexpire", 0, MODEL_NONE, run_pexpire},
+    {"persist", 2, MODEL_NONE, run_persist},
+    {"pttl", 2, MODEL_NONE, run_pttl},
+    {"rename", 3, MODEL_NONE, run_rename},
+    {"mget", 0, MODEL_NONE, run_mget},
+    {"mset", 0, MODEL_NONE, run_mset},
+    {"getdel", 2, MODEL_STRING, run_getdel},
+    {"getex", 0, MODEL_STRING, run_getex},
+    {"append", 3, MODEL_STRING, run_append},
+    {"strlen", 2, MODEL_STRING, run_strlen},
+    {"incr", 2, MODEL_STRING, run_incr},
+    {"incrby", 3, MODEL_STRING, run_incrby},
+    {"decrby", 3, MODEL_STRING, run_decrby},
+    {"hincrby", 4, MODEL_HASH, run_hincrby},
+    {"hset", 0, MODEL_HASH, run_hset},
+    {"hsetnx", 4, MODEL_HASH, run_hsetnx},
+    {"hget", 3, MODEL_HASH, run_hget},
+    {"hdel", 3, MODEL_HASH, run_hdel},
+    {"hgetall", 2, MODEL_HASH, run_hgetall},
+    {"hpexpire", 6, MODEL_HASH, run_hpexpire},
+    {"hpersist", 5, MODEL_HASH, run_hpersist},
+    {"hpttl", 5, MODEL_HASH, run_hpttl},
+    {"pexpireat", 0, MODEL_NONE, run_pexpireat},
+    {"renamenx", 3, MODEL_NONE, run_rename},
+    {"copy", 0, MODEL_NONE, run_copy},
+    {"restore", 0, MODEL_NONE, run_restore},
+    {"msetnx", 0, MODEL_NONE, run_msetnx},
+    {"setnx", 3, MODEL_NONE, run_msetnx},
+    {"getset", 3, MODEL_STRING, run_getset},
+    {"psetex", 4, MODEL_NONE, run_psetex},
+    {"setrange", 4, MODEL_STRING, run_setrange},
+    {"hgetex", 7, MODEL_HASH, run_hgetex},
+    {"hgetdel", 5, MODEL_HASH, run_hgetdel},
     {"hsetex", 8, MODEL_HASH, run_hsetex},
+    {"setbit", 4, MODEL_STRING, run_setbit},
+    {"bitfield", 6, MODEL_STRING, run_bitfield},
+    {"bitop", 5, MODEL_NONE, run_bitop},
 };
 
 bool
@@ -664,10 +778,11 @@ sim_model_execute(ModelRun *run)
     g_string_truncate(run->reply, 0);
     for (size_t i = 0; i < G_N_ELEMENTS(COMMANDS); i++) {
         if (strcmp(COMMANDS[i].name, run->command->name) == 0) {
+            bool fits = COMMANDS[i].type == MODEL_NONE || type == MODEL_NONE ||
+                        type == COMMANDS[i].type;
+
             return (COMMANDS[i].words == 0 || COMMANDS[i].words == run->command->arg_count) &&
-                   (COMMANDS[i].type == MODEL_NONE || type == MODEL_NONE ||
-                    type == COMMANDS[i].type) &&
-                   COMMANDS[i].run(run);
+                   (fits ? COMMANDS[i].run(run) : say(run, "-WRONGTYPE"));
         }
     }
     return false;

@@ -106,6 +106,7 @@ typedef struct ModelEffect {
 typedef struct ModelOperand {
     ModelKey *key;
     ModelDraft found;    /* as the node stores it */
+    OrrBytes string;     /* The node has these bytes, if the key is a string. */
     ModelDraft expected; /* without expired parts, and changed by the command */
     ModelEffect effect;
 } ModelOperand;
@@ -115,8 +116,7 @@ typedef struct ModelRun {
     const OrrTapCommand *command;
     ModelOperand *operands;
     uint32_t count;
-    OrrBytes string; /* of the first key */
-    GString *reply;  /* that is expected, as sim_model_show_reply() writes it */
+    GString *reply; /* that is expected, as sim_model_show_reply() writes it */
 } ModelRun;
 
 /* Changes `expected` and `effect` of the operands, and writes the reply. Returns false if the
@@ -320,6 +320,7 @@ struct SimModel {
     GArray *flushed;       /* of ModelFlushed, while a node executes a flush; or NULL */
     GArray *replaced;     /* of model_spread.c, while a node executes such a command; or NULL */
     GHashTable *requests; /* of model_spread.c, by operation; looked up, never walked */
+    GArray *watches;      /* of model_watch.c */
     GHashTable *budgets;  /* of model_warm.c, by connection; looked up, never walked */
     uint64_t memory_before; /* the command of `run` */
     bool knows_command;
@@ -437,6 +438,16 @@ bool sim_model_has_merging_mate(const ModelHost *host);
 void sim_model_warm_before(ModelHost *host, const OrrTapCommand *command);
 /* The command has left `after`, and the model has its writes from `first_write` on. */
 void sim_model_warm_after(const ModelSight *sight, const ModelData *after, guint first_write);
+
+/* ---- model_watch.c */
+
+GArray *sim_model_watches_new(void);
+/* The node starts, and has no connections. */
+void sim_model_forget_watches(const ModelHost *host);
+/* Notes which watched keys have changed when an EXEC begins. */
+void sim_model_watch_before(ModelHost *host, const OrrTapCommand *command);
+/* Notes the keys of a WATCH. Fails if an EXEC has run although one of them had changed. */
+void sim_model_watch_after(ModelHost *host, const OrrTapCommand *command, OrrBytes reply);
 
 /* ---- model_loss.c */
 

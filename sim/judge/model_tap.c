@@ -127,8 +127,7 @@ read_operands(ModelHost *host, const OrrTapCommand *command)
             is_judged &= run->operands[k].key != operand->key;
         }
         is_judged = is_judged && run->count < MODEL_KEYS_MAX && !operand->key->is_ignored &&
-                    sim_model_read(host->host, operand->key, &operand->found,
-                                   run->count == 0 ? &run->string : NULL);
+                    sim_model_read(host->host, operand->key, &operand->found, &operand->string);
         run->count += is_judged;
     }
     for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
@@ -275,6 +274,7 @@ on_before(void *context, const OrrTapCommand *command)
     note_free_slot(host, command);
     note_reset(host, command);
     sim_model_warm_before(host, command);
+    sim_model_watch_before(host, command);
     if (sim_model_is_flush(command)) {
         sim_model_flush_before(host, command);
         return;
@@ -457,6 +457,7 @@ on_after(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_wh
     ModelAnswer answer = {.first_write = is_exec ? model->exec_first : model->writes->len,
                           .has_pairs = strcmp(command->name, "hgetall") == 0};
 
+    sim_model_watch_after(host, command, reply);
     if (sim_model_is_flush(command)) {
         sim_model_flush_after(host, command, reply.size > 0 && reply.data[0] == '+');
         return;

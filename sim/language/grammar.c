@@ -13,7 +13,8 @@ const char *const sim_words_message[] = {"all",  "control", "data",   "ping", "p
 const char *const sim_words_operation[] = {
     "any",      "set",     "get",          "del",   "hset",    "hget",   "hdel",
     "hgetall",  "expire",  "incr",         "cas",   "strings", "hashes", "counters",
-    "expiries", "renames", "transactions", "large", "copies",  "edits",  NULL};
+    "expiries", "renames", "transactions", "large", "copies",  "edits",  "wide",
+    "bits",     "types",   "watches",      NULL};
 const char *const sim_words_refusal[] = {
     "ERR",        "MOVED",   "ASK",       "TRYAGAIN",  "CROSSSLOT", "CLUSTERDOWN",
     "MASTERDOWN", "LOADING", "READONLY",  "MISCONF",   "IOERR",     "OOM",

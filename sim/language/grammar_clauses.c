@@ -102,7 +102,7 @@ const SimRow sim_grammar_clauses[] = {
     {K SIM_CLAUSE_MIX, FLEET, "mix <choice:mix>",
      "Weights of set, get, del, hset, hget, hdel, hgetall, expire and incr; incr has keys of "
      "its own. Or of the families strings, hashes, counters, expiries, renames, transactions, "
-     "large, copies and edits, which only the data model judges",
+     "large, copies, edits, wide, bits, types and watches, which only the data model judges",
      "mix set 70 get 25 hset 5", 0, NULL},
     {K SIM_CLAUSE_REQUEST_IDS, FLEET, "request ids",
      "Each `incr` has an id: the client sends HSETNX KEY ID 1, and HLEN is the count. So a "

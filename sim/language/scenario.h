@@ -203,6 +203,12 @@ typedef struct SimFleet {
     SimWhere where;
 } SimFleet;
 
+static inline bool
+sim_fleet_has_transactions(const SimFleet *fleet)
+{
+    return fleet->mix[SIM_DO_TRANSACTIONS] > 0 || fleet->mix[SIM_DO_WATCHES] > 0;
+}
+
 /* Where the truth behind a cache is kept. */
 typedef struct SimStoreSpec {
     const char *name;

@@ -268,10 +268,11 @@ check_fleet(SimReader *self, const SimFleet *fleet, ConfigPlace place)
         sim_read_problem(self, place,
                          "families of commands use their keys again and again: say `keys "
                          "uniform 100`, without `through`");
-    } else if (fleet->tokens && fleet->mix[SIM_DO_TRANSACTIONS] > 0) {
-        sim_read_problem(self, place,
-                         "a client with `tokens` sends single commands: give `transactions` a "
-                         "fleet of their own");
+    } else if (fleet->tokens && sim_fleet_has_transactions(fleet)) {
+        sim_read_problem(
+            self, place,
+            "a client with `tokens` sends single commands: give `transactions` and `watches` a "
+            "fleet of their own");
     } else if (fleet->request_ids &&
                self->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
         sim_read_problem(self, place,

@@ -306,6 +306,10 @@ typedef enum SimOperation {
     SIM_DO_LARGE,
     SIM_DO_COPIES,
     SIM_DO_EDITS,
+    SIM_DO_WIDE,
+    SIM_DO_BITS,
+    SIM_DO_TYPES,
+    SIM_DO_WATCHES,
     SIM_OPERATIONS,
 } SimOperation;
 

@@ -3,7 +3,9 @@
  * A key of the fleet is a hash tag here. Each tag has these keys, which all families share:
  *
  *     s t   strings      h g   hashes with the fields a, b and c
- *     n     a counter    m     a hash of counters      L   a large string
+ *     n     a counter    m     a hash of counters
+ *     L K   large strings          W V   large hashes with the fields a to l
+ *     x y   keys that are strings and hashes in turn
  *
  * Every value and nearly every count is written only once, so the data tells which writes made
  * it. The history has the time and the outcome of each operation; model.h judges the answers.
@@ -17,10 +19,14 @@
 #define TTL_MIN_MS 100u
 #define TTL_DOUBLINGS 7u        /* up to 12.8 s */
 #define LARGE_SIZE (150u << 10) /* at most; more than two pieces of the default size */
+#define WIDE_FIELDS 12u
+#define WIDE_FIELD_SIZE (32u << 10) /* at most; a full hash takes several chunks of a move */
+#define OFFSET_DOUBLINGS 18u
 
 /* In a command, `@` and letters stand for one of these keys, `%` for a field, `$` for a value,
  * `!` for a large value, `#` for a number and `~` for a time to live. `&` is the DUMP of a
- * string, and `*` that of a hash. */
+ * string, and `*` that of a hash. `^` is a field of a large hash, `?` a value for it, and `<`
+ * an offset. */
 static const char *const STRINGS[] = {
     "SET @st $", "SET @st $",  "SET @st $ NX", "SET @st $ XX", "APPEND @st $", "MSET @s $ @t $",
     "DEL @st",   "GETDEL @st", "GET @st",      "GET @st",      "MGET @s @t",   "EXISTS @st",
@@ -93,8 +99,60 @@ static const char *const EDITS[] = {"SETNX @st $",
                                     "GET @st",
                                     "HGETALL @hg",
                                     NULL};
+static const char *const WIDE[] = {"HSET @W ^ ? ^ ?",
+                                   "HSET @W ^ ? ^ ?",
+                                   "HSET @W ^ ? ^ ?",
+                                   "HSET @WV ^ ?",
+                                   "HSET @WV ^ $",
+                                   "HSET @WV ^ $",
+                                   "HDEL @WV ^",
+                                   "HGET @WV ^",
+                                   "HGETALL @WV",
+                                   "HGETALL @WV",
+                                   "UNLINK @WV",
+                                   "COPY @W @V REPLACE",
+                                   "RENAME @V @W",
+                                   "PEXPIRE @WV ~",
+                                   "PERSIST @WV",
+                                   "HPEXPIRE @WV ~ FIELDS 1 ^",
+                                   NULL};
+static const char *const BITS[] = {"SET @LK !",
+                                   "SET @st $",
+                                   "SETBIT @sLK < 1",
+                                   "SETRANGE @LK < $",
+                                   "BITFIELD @sLK SET u8 < 33",
+                                   "BITOP XOR @K @L @st",
+                                   "BITOP XOR @L @K @st",
+                                   "BITOP XOR @t @s @n",
+                                   "COPY @L @K REPLACE",
+                                   "RENAME @K @L",
+                                   "PEXPIRE @LK ~",
+                                   "APPEND @LK $",
+                                   "DEL @sLK",
+                                   "GET @sLK",
+                                   "GET @tLK",
+                                   NULL};
+static const char *const TYPES[] = {"SET @xy $",
+                                    "SET @xy $ KEEPTTL",
+                                    "APPEND @xy $",
+                                    "HSET @xy % $",
+                                    "HSET @xy % $",
+                                    "HDEL @xy %",
+                                    "DEL @xy",
+                                    "DEL @xy",
+                                    "PEXPIRE @xy ~",
+                                    "RENAME @x @y",
+                                    "COPY @y @x REPLACE",
+                                    "RESTORE @xy 0 * REPLACE",
+                                    "GET @xy",
+                                    "HGETALL @xy",
+                                    NULL};
+/* A WATCH holds for the next transaction on its connection. */
+static const char *const WATCHES[] = {"WATCH @sthn", "WATCH @sthn", "GET @s;SET @t $",
+                                      "HSET @g % $;INCRBY @n #", NULL};
 static const char *const *const FAMILIES[] = {STRINGS,      HASHES, COUNTERS, EXPIRIES, RENAMES,
-                                              TRANSACTIONS, LARGE,  COPIES,   EDITS};
+                                              TRANSACTIONS, LARGE,  COPIES,   EDITS,    WIDE,
+                                              BITS,         TYPES,  WATCHES};
 
 /* The second form is for clients that cannot send the first: those with tokens or in a closed
  * loop, and all where fields are placed one by one. */
@@ -120,11 +178,11 @@ draw(const Request *request, size_t count)
 }
 
 static void
-fill_large(const Request *request, GString *text)
+fill_large(const Request *request, GString *text, size_t size_max)
 {
     size_t from = text->len;
 
-    g_string_set_size(text, LARGE_SIZE / 8 + draw(request, LARGE_SIZE - LARGE_SIZE / 8));
+    g_string_set_size(text, size_max / 8 + draw(request, size_max - size_max / 8));
     for (size_t at = from; at < text->len; at += 1000) { /* no two pieces are equal */
         memset(text->str + at, 'a' + (int)draw(request, 26), MIN(1000, text->len - at));
     }
@@ -161,24 +219,29 @@ make_word(const Request *request, const char *word, size_t size, size_t place)
         g_string_printf(text, "%s%c", request->tag, word[1 + draw(request, size - 1)]);
         break;
     case '%':
-        g_string_append_c(text, (char)('a' + draw(request, 3)));
+    case '^':
+        g_string_append_c(text, (char)('a' + draw(request, word[0] == '%' ? 3 : WIDE_FIELDS)));
         if (text->str[0] == 'c' && request->has_tagged_field) {
             g_string_prepend(text, request->tag);
         }
         break;
     case '$':
     case '!':
+    case '?':
     case '&':
     case '*':
         g_string_printf(text, "%zu:%u%zu", request->op + 1, request->count, place);
-        if (word[0] == '!') {
-            fill_large(request, text);
+        if (word[0] == '!' || word[0] == '?') {
+            fill_large(request, text, word[0] == '!' ? LARGE_SIZE : WIDE_FIELD_SIZE);
         } else if (word[0] != '$') {
             make_payload(request, text, word[0] == '*');
         }
         break;
     case '#':
         g_string_printf(text, "%u", 1 + draw(request, 999999));
+        break;
+    case '<':
+        g_string_printf(text, "%u", draw(request, 1u << draw(request, OFFSET_DOUBLINGS)));
         break;
     case '~':
         ttl_ms = TTL_MIN_MS << draw(request, TTL_DOUBLINGS);

@@ -77,7 +77,7 @@ sim_client_open(SimWorld *world, SimClient *client)
     config.requests_max =
         spec->rate > 0 ? ROUTER_REQUESTS_MAX : MAX(spec->workers, 1) * MAX(spec->pipeline, 1);
     config.requests_max *= spec->wait_replicas > 0 ? 2u : 1u;
-    config.requests_max *= spec->mix[SIM_DO_TRANSACTIONS] > 0 ? SIM_FAMILY_REQUESTS : 1u;
+    config.requests_max *= sim_fleet_has_transactions(spec) ? SIM_FAMILY_REQUESTS : 1u;
     config.node_share_percent = 100;
     if (spec->rate == 0 && spec->workers >= MANY_WORKERS) {
         config.node_share_percent = NARROW_SHARE_PERCENT;

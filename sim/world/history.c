@@ -324,6 +324,10 @@ sim_operation_name(SimOperation kind)
         [SIM_DO_LARGE] = "large",
         [SIM_DO_COPIES] = "copies",
         [SIM_DO_EDITS] = "edits",
+        [SIM_DO_WIDE] = "wide",
+        [SIM_DO_BITS] = "bits",
+        [SIM_DO_TYPES] = "types",
+        [SIM_DO_WATCHES] = "watches",
     };
 
     return (unsigned)kind < SIM_OPERATIONS ? names[kind] : "unknown";
