@@ -223,7 +223,8 @@ needs_watching(const OrrMember *peer)
 {
     return orr_member_counts(peer) &&
            (peer->probe.awaiting != 0 || peer->probe.refused_since != 0 ||
-            peer->probe.suspicion != ORR_SUSPICION_NONE || peer->probe.withdrawals > 0);
+            peer->probe.suspicion != ORR_SUSPICION_NONE || peer->probe.withdrawals > 0 ||
+            peer->probe.slow);
 }
 
 /* All others have answered their last probe, and nothing is to be said of them. The doubtful
@@ -237,6 +238,10 @@ judge_watched(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
     for (size_t i = 0; i < count; i++) {
         OrrMember *peer = members->watched[i];
 
+        if (peer->probe.slow &&
+            peer->probe.reports != NULL) { /* An accuser that restarts withdraws nothing. */
+            orr_verdict_count_slow(detector, now_ns, peer, out);
+        }
         if (peer != members->self && orr_member_counts(peer)) {
             orr_verdict_judge(detector, now_ns, peer, out);
             if (peer->probe.awaiting != 0 && peer->state == ORR_MEMBER_ALIVE &&

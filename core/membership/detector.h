@@ -36,6 +36,9 @@ struct OrrDetector {
 };
 
 /* verdict.c */
+/* Sets `probe.slow` of a member that has reports. */
+void orr_verdict_count_slow(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
+                            OrrEffects *out);
 void orr_verdict_judge(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffects *out);
 void orr_verdict_answered(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                           OrrEffects *out);

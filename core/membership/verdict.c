@@ -186,10 +186,10 @@ accusers(const OrrDetector *detector, OrrTime now_ns, const OrrMember *peer, boo
     return count;
 }
 
-static void
-note_slow(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, uint32_t majority,
-          OrrEffects *out)
+void
+orr_verdict_count_slow(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffects *out)
 {
+    uint32_t majority = orr_members_majority(detector->context->members);
     bool slow = orr_reports_count(peer->probe.reports) >= majority &&
                 accusers(detector, now_ns, peer, true) >= majority;
 
@@ -197,6 +197,7 @@ note_slow(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, uint32_t major
         OrrTrace trace = orr_trace(slow ? ORR_TRACE_SLOW : ORR_TRACE_SLOW_OVER);
 
         peer->probe.slow = slow;
+        orr_members_watch(detector->context->members, peer);
         trace.other = peer->id;
         trace.value = peer->probe.latency_ns;
         orr_context_trace(detector->context, out, &trace);
@@ -214,7 +215,7 @@ count_accusers(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffect
     if (peer->probe.reports == NULL) {
         return;
     }
-    note_slow(detector, now_ns, peer, majority, out);
+    orr_verdict_count_slow(detector, now_ns, peer, out);
     if (peer->state != ORR_MEMBER_ALIVE || peer == context->members->self) {
         return;
     }

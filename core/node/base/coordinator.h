@@ -75,8 +75,6 @@ typedef struct OrrCoordinator {
 
     /* False while a pause of this primary would leave its successor without a majority. */
     bool (*may_hand_over)(const OrrNode *node);
-    /* True if the kind gives the slots of a dead shard to the others. */
-    bool (*shares_out_dead)(const OrrNode *node);
     /* A heard claim is about to take these slots from this primary's shard. */
     void (*on_slots_taken)(OrrNode *node, const OrrSlotRange *range);
 

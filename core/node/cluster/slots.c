@@ -333,14 +333,17 @@ orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t versio
 }
 
 /* The slots of a cache come without keys. Keys that are here are from an earlier time, also if
- * this node has missed that the slots were away. */
+ * this node has missed that the slots were away. An operator's ADDSLOTS keeps them. */
 static void
-empty_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
+empty_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
 {
     for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         OrrSlotView before = orr_slotmap_get(node->context.slotmap, slot);
+        bool is_from_other =
+            !orr_id_is_none(&before.shard) && !orr_id_equal(&before.shard, &claim->shard);
 
-        if (orr_claim_beats(claim, &before.shard, before.version) && !is_moving(node, slot)) {
+        if ((!wanted || is_from_other) &&
+            orr_claim_beats(claim, &before.shard, before.version) && !is_moving(node, slot)) {
             drop_keys(node, &(OrrSlotRange){slot, slot}, out);
         }
     }
@@ -560,6 +563,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
 {
     OrrVersion written = node->data.version;
     bool is_own = orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
+    bool is_cache_gain = is_own && orr_node_is_primary(node) && orr_node_may_lose_data(node);
 
     if ((!is_own && assigns_anew(node, claim, true)) ||
         (!wanted && must_remember_move(node, claim))) {
@@ -573,9 +577,11 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     }
     node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);
-    if (is_own && orr_node_is_primary(node) && !wanted && orr_node_may_lose_data(node)) {
-        empty_gained_slots(node, claim, out);
-    } else if (is_own && assigns_anew(node, claim, !orr_node_may_lose_data(node))) {
+    if (is_cache_gain) {
+        empty_gained_slots(node, claim, wanted, out);
+    }
+    if (is_own && (wanted || !is_cache_gain) &&
+        assigns_anew(node, claim, !orr_node_may_lose_data(node))) {
         orr_node_note_assignment(node);
         if (has_failed_primary(node) || has_absent_empty_shard(node->context.members)) {
             orr_slot_set_add_range(&node->strays.assigned, claim->range);

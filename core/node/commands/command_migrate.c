@@ -137,28 +137,45 @@ find_member(OrrCommandContext *context, const OrrMigrate *wish, bool is_forgotte
     return NULL;
 }
 
-/* All in one slot, and that is here, or open: then its keys may be at either end. With
- * `hash-slot-by: field` keys say little. */
+/* The keys of an open slot may be at either end. False: the client is told where the slot is.
+ */
 static bool
-slots_fit(OrrCommandContext *context, const OrrMigrate *wish)
+is_here(OrrCommandContext *context, uint16_t slot)
 {
     OrrNode *node = orr_command_node(context);
-    uint16_t slot = wish->key_count > 0 ? orr_slot_of_key(wish->keys[0]) : 0;
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
 
-    if (wish->key_count == 0 || orr_hashes_are_spread(context)) {
-        return true; /* they have fields in the slot that moves, wherever they are themselves */
-    }
-    for (size_t i = 1; i < wish->key_count; i++) {
-        if (orr_slot_of_key(wish->keys[i]) != slot) {
-            orr_reply_error(context->reply, ORR_ERROR_CROSSSLOT);
-            return false;
-        }
-    }
     return view.state != ORR_SLOT_STABLE ||
            (orr_node_is_primary(node) &&
             orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) ||
            orr_route_slot(node, context, false, slot);
+}
+
+/* All keys must be in one slot, and that must be here. With `hash-slot-by: field` the target
+ * decides which slot moves, so spread_slot_fits() checks that later. */
+static bool
+slots_fit(OrrCommandContext *context, const OrrMigrate *wish)
+{
+    if (wish->key_count == 0 || orr_hashes_are_spread(context)) {
+        return true;
+    }
+    for (size_t i = 1; i < wish->key_count; i++) {
+        if (orr_slot_of_key(wish->keys[i]) != orr_slot_of_key(wish->keys[0])) {
+            orr_reply_error(context->reply, ORR_ERROR_CROSSSLOT);
+            return false;
+        }
+    }
+    return is_here(context, orr_slot_of_key(wish->keys[0]));
+}
+
+/* A node may still have old keys of a slot that it has lost, and must not send these. */
+static bool
+spread_slot_fits(OrrCommandContext *context, const OrrMigrate *wish)
+{
+    uint16_t slot = orr_node_migrate_slot(orr_command_node(context), wish);
+
+    return !orr_hashes_are_spread(context) ||
+           orr_keyspace_count_slot(context->keyspace, slot) == 0 || is_here(context, slot);
 }
 
 static bool
@@ -341,7 +358,8 @@ run_migrate(OrrCommandContext *context)
         return;
     }
     wish.target = find_member(context, &wish, false);
-    if (wish.target != NULL ? member_takes(context, &wish) : may_go_away(context, &wish)) {
+    if (spread_slot_fits(context, &wish) &&
+        (wish.target != NULL ? member_takes(context, &wish) : may_go_away(context, &wish))) {
         begin(context, &wish);
     }
 }

@@ -243,7 +243,6 @@ const OrrCoordinator orr_epoch_vote_coordinator = {
     .time = orr_node_heirs_time,
     .deadline = orr_node_heirs_deadline,
     .may_hand_over = may_hand_over,
-    .shares_out_dead = orr_node_has_heirs,
     .on_slots_taken = orr_node_note_heirs,
     .decides_alone = decides_alone,
     .open_slots_deadline = orr_given_deadline,

@@ -672,7 +672,6 @@ const OrrCoordinator orr_raft_coordinator = {
     .time = work,
     .deadline = deadline,
     .may_hand_over = may_hand_over,
-    .shares_out_dead = orr_node_has_heirs,
     .on_slots_taken = orr_node_note_heirs,
     .decides_alone = decides_alone,
     .open_slots_deadline = open_slots_deadline,

@@ -7,6 +7,9 @@
 #include "slotmap/preview.h"
 
 #define ANY_IMBALANCE_PPM 1000000u /* only the slots of the drained shard are to move */
+/* The target of a move of ranges tells a gift without keys from the move by its higher version.
+ */
+#define GIFT ORR_MAP_NEW_EPOCH
 
 static bool
 is_well(const OrrMember *member)
@@ -132,7 +135,7 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
             g_array_append_val(claims, claim);
         }
     }
-    return commit(node, claims, false, inherited ? ORR_MAP_INHERITED : 0,
+    return commit(node, claims, false, inherited ? ORR_MAP_INHERITED : GIFT,
                   inherited ? NULL : on_drained, out) != ORR_REFUSED;
 }
 
@@ -222,6 +225,21 @@ orr_node_restore_drained(OrrNode *node, OrrBytes facts)
     }
 }
 
+/* Such a target keeps the keys that it has got, also after the slot was elsewhere. */
+static bool
+moves_keys_to_no_cache(const OrrNode *node)
+{
+    for (guint i = 0; i < node->moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(node->moves->open, OrrOpenSlot, i);
+        const OrrMember *target = orr_move_primary(node, &open->peer);
+
+        if (open->state == ORR_OPEN_MIGRATING && target != NULL && target->probe.keeps_data) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 drain(OrrNode *node, OrrEffects *out)
 {
@@ -249,10 +267,7 @@ ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, GArray *cl
     if (orr_id_equal(&part->shard, &own->id)) {
         return true;
     }
-    if (orr_id_is_none(&part->shard) ||
-        (!node->coordinator->shares_out_dead(node) &&
-         orr_node_shard_is_dead(node, &part->shard)) ||
-        ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
+    if (orr_id_is_none(&part->shard) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         OrrSlotsRecord claim = {own->id, version, part->range};
 
         g_array_append_val(claims, claim);
@@ -332,7 +347,7 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     if (!orr_take_may_give(node, peer, move->slot)) {
         return;
     }
-    if (!orr_node_may_lose_data(node)) {
+    if (!orr_node_may_lose_data(node) || moves_keys_to_no_cache(node)) {
         return; /* there, keys move with their slots */
     }
     orr_map_hear_epoch(node, move->version, out);
@@ -346,7 +361,7 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
         }
     }
     /* the peer asks again until its map shows the slots */
-    (void)commit(node, claims, false, 0, NULL, out);
+    (void)commit(node, claims, false, GIFT, NULL, out);
 }
 
 /* A plan decides about its slots, also if it has ended while this node was away. With a lease,
@@ -388,7 +403,7 @@ orr_node_drain_time(OrrNode *node, OrrEffects *out)
         leave_to_plan(node, out);
     }
     if (self->probe.slow && self->shard->slot_count > 0 && node->slots.heritage_version == 0 &&
-        (node->drain.count == 0 || node->drain.returning)) {
+        (node->drain.count == 0 || node->drain.returning) && !moves_keys_to_no_cache(node)) {
         drain(node, out);
     } else if (wants_slots_back(node)) {
         take_back(node, out);
@@ -399,6 +414,9 @@ void
 orr_node_drain_reset(OrrNode *node, OrrEffects *out)
 {
     (void)out;
+    if (node->drain.count > 0) {
+        orr_persist_drained(node->persist, NULL, 0);
+    }
     node->drain.count = 0;
     node->drain.returning = false;
 }

@@ -96,6 +96,7 @@ typedef struct OrrOpenSlot {
     bool is_from_predecessor; /* It was open when this node became primary. */
     bool has_stale_keys; /* A cache has got it from a disk or a predecessor, and not yet emptied
                             it. */
+    bool has_lost_lease; /* This node has been without a lease while the slot was open. */
     bool may_be_given; /* The predecessor, or this node before a restart, may have given it. */
     /* MIGRATING: a key may have gone, and the disk or a replica may still have it. */
     bool has_removal;
@@ -552,6 +553,9 @@ bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEf
 void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                          bool is_owned);
 void orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out);
+/* The claim is about to be applied. */
+void orr_back_drop_doubtful_imports(OrrNode *node, const OrrSlotsRecord *claim,
+                                    OrrEffects *out);
 void orr_back_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_back_deadline(const OrrNode *node);
 

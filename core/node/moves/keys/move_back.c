@@ -216,13 +216,40 @@ orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out)
 {
     GArray *slots = node->moves->open;
 
-    for (guint i = 0; i < slots->len && orr_node_may_lose_data(node) && orr_node_leads(node);
-         i++) {
+    for (guint i = 0; i < slots->len && orr_node_may_lose_data(node); i++) {
         OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
 
-        if (open->has_stale_keys) {
+        if (!orr_node_leads(node)) {
+            open->has_lost_lease = true;
+        } else if (open->has_stale_keys) {
             open->has_stale_keys = false;
             drop_cells(node, open->slot, out);
+        }
+    }
+}
+
+/* The source may have closed the slot while the target seemed dead, and have served its keys
+ * again. If a cache then gets the slot unasked, as an heir does, its copies may be stale. */
+void
+orr_back_drop_doubtful_imports(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
+{
+    const GArray *slots = node->moves->open;
+
+    if (!orr_node_may_lose_data(node) || !orr_node_is_primary(node) ||
+        !orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id)) {
+        return;
+    }
+    for (guint i = 0; i < slots->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
+
+        if (open->state == ORR_OPEN_IMPORTING && open->slot >= claim->range.first &&
+            open->slot <= claim->range.last &&
+            (open->has_lost_lease || !orr_node_leads(node))) {
+            OrrSlotView before = orr_slotmap_get(node->context.slotmap, open->slot);
+
+            if (orr_claim_beats(claim, &before.shard, before.version)) {
+                drop_cells(node, open->slot, out);
+            }
         }
     }
 }
