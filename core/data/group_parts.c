@@ -11,7 +11,7 @@ bool
 orr_group_is_open_after(OrrBytes record, bool was_open)
 {
     if (orr_backlog_record_kind(record) != ORR_RECORD_GROUP || record.size < EXPIRY_AT + 8) {
-        return was_open;
+        return was_open && orr_backlog_record_kind(record) == ORR_RECORD_PIECE;
     }
     return (int64_t)orr_load_u64(record.data + EXPIRY_AT) == ORR_GROUP_CONTINUED;
 }
@@ -58,14 +58,22 @@ orr_group_parts_add(OrrGroupParts *parts, OrrBytes records, uint8_t **memory)
 
     if (parts->size > 0 && finished > 0) {
         hold(parts, ready);
-        ready = orr_bytes(parts->data, parts->size);
-        *memory = parts->data;
-        *parts = (OrrGroupParts){0};
+        ready = orr_group_parts_take(parts, memory);
     }
     if (finished < records.size) {
         hold(parts, orr_bytes(records.data + finished, records.size - finished));
     }
     return ready;
+}
+
+OrrBytes
+orr_group_parts_take(OrrGroupParts *parts, uint8_t **memory)
+{
+    OrrBytes held = orr_bytes(parts->data, parts->size);
+
+    *memory = parts->data;
+    *parts = (OrrGroupParts){0};
+    return held;
 }
 
 void

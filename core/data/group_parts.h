@@ -5,6 +5,7 @@
  * A replica and a recovery hold back all records from the first continued group on, until a
  * group arrives that is not continued. So a crash or failover leaves all of the command or
  * nothing. The mark is an expiry of 1 in the group's head, which releases before 0.4.0 ignore.
+ * Such a replica may take over with the first parts. Its next write then ends the command.
  */
 #ifndef ORR_DATA_GROUP_PARTS_H
 #define ORR_DATA_GROUP_PARTS_H
@@ -31,6 +32,8 @@ bool orr_group_is_open_after(OrrBytes record, bool was_open);
 /* Adds encoded records, and returns those that may be applied now. They lie in `records`, or in
  * `*memory`, which the caller frees. A record that is cut short is returned, too. */
 OrrBytes orr_group_parts_add(OrrGroupParts *parts, OrrBytes records, uint8_t **memory);
+/* Returns the records that are held back. They lie in `*memory`, which the caller frees. */
+OrrBytes orr_group_parts_take(OrrGroupParts *parts, uint8_t **memory);
 /* Drops the records that are held back. */
 void orr_group_parts_clear(OrrGroupParts *parts);
 

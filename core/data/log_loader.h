@@ -40,9 +40,11 @@ struct OrrLogLoader {
     FrameReader reader;
     BlockReader blocks;
     OrrGroupParts parts;
-    uint64_t begin; /* the first entry of the file */
-    uint64_t mark;  /* up to which entry it says to be stored */
-    bool has_ages;  /* This log or an earlier one has told which entries are old. */
+    bool parts_have_ended; /* They are from an earlier log, so no record continues them. */
+    OrrLogCountsParts counts_parts; /* or NULL */
+    uint64_t begin;                 /* the first entry of the file */
+    uint64_t mark;                  /* up to which entry it says to be stored */
+    bool has_ages; /* This log or an earlier one has told which entries are old. */
     Cut cut;
     size_t budget;
     uint64_t read; /* bytes, of all files */

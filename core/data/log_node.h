@@ -25,6 +25,10 @@ void orr_log_end_snapshot(OrrLog *log, uint64_t end_op, OrrEffects *out);
 /* The loader passes the trailer to `sink`, with the context of its other sink, before it reads
  * the logs. */
 void orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink);
+/* An earlier release has applied the first parts of a command at once (group_parts.h). The
+ * loader applies them, too, if this function finds that a meta entry counts their bytes. */
+typedef bool (*OrrLogCountsParts)(void *context, OrrBytes meta, size_t size);
+void orr_log_loader_on_parts(OrrLogLoader *loader, OrrLogCountsParts counts_parts);
 /* Call it before a flush of new entries. While the log has no mark of a sync, it then says
  * which entries are too old for a power cut to take. */
 void orr_log_tell_ages(OrrLog *log, OrrTime mono_ns);

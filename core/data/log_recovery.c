@@ -404,6 +404,12 @@ orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink)
 }
 
 void
+orr_log_loader_on_parts(OrrLogLoader *loader, OrrLogCountsParts counts_parts)
+{
+    loader->counts_parts = counts_parts;
+}
+
+void
 orr_log_loader_refuse_holes(OrrLogLoader *self)
 {
     self->refuses_holes = true;

@@ -66,17 +66,9 @@ is_age(const FrameEntry *entry)
 }
 
 static OrrStatus
-take_record(OrrLogLoader *self, size_t at, OrrBytes record)
+replay(OrrLogLoader *self, size_t at, OrrBytes records)
 {
-    g_autofree uint8_t *joined = NULL;
-    OrrBytes ready;
-
-    if (self->file->kind != ORR_FILE_LOG) {
-        self->result.snapshot_records++;
-        return apply(self, at, record);
-    }
-    ready = orr_group_parts_add(&self->parts, record, &joined);
-    for (OrrBytes rest = ready; rest.size > 0;) {
+    for (OrrBytes rest = records; rest.size > 0;) {
         OrrBytes next = orr_block_take_record(&rest);
 
         self->result.records++;
@@ -84,7 +76,46 @@ take_record(OrrLogLoader *self, size_t at, OrrBytes record)
             self->sink.records(self->sink.context, next);
         }
     }
-    return apply(self, at, ready);
+    return apply(self, at, records);
+}
+
+static OrrStatus
+take_record(OrrLogLoader *self, size_t at, OrrBytes record)
+{
+    g_autofree uint8_t *joined = NULL;
+
+    if (self->file->kind != ORR_FILE_LOG) {
+        self->result.snapshot_records++;
+        return apply(self, at, record);
+    }
+    if (self->parts_have_ended) {
+        self->parts_have_ended = false;
+        orr_group_parts_clear(&self->parts);
+    }
+    return replay(self, at, orr_group_parts_add(&self->parts, record, &joined));
+}
+
+static OrrStatus
+take_meta(OrrLogLoader *self, size_t at, OrrBytes meta)
+{
+    g_autofree uint8_t *held = NULL;
+
+    if (meta.size > ORR_LOG_META_MAX) {
+        return orr_replay_refuse(self, self->file, at, "a meta entry that is too long");
+    }
+    if (self->parts.size > 0 && self->counts_parts != NULL &&
+        self->counts_parts(self->sink.context, meta, self->parts.size)) {
+        self->result.torn_size -= self->parts_have_ended ? self->parts.size : 0;
+        if (replay(self, at, orr_group_parts_take(&self->parts, &held)) != ORR_OK) {
+            return ORR_MALFORMED;
+        }
+    }
+    self->result.meta.size = meta.size;
+    memcpy(self->result.meta.bytes, meta.data, meta.size);
+    if (self->sink.meta != NULL) {
+        self->sink.meta(self->sink.context, meta);
+    }
+    return ORR_OK;
 }
 
 static OrrStatus
@@ -122,15 +153,7 @@ take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
     case FRAME_BLOCK:
         return take_block(self, at, entry->payload);
     case FRAME_META:
-        if (entry->payload.size > ORR_LOG_META_MAX) {
-            return orr_replay_refuse(self, self->file, at, "a meta entry that is too long");
-        }
-        result->meta.size = entry->payload.size;
-        memcpy(result->meta.bytes, entry->payload.data, entry->payload.size);
-        if (self->sink.meta != NULL) {
-            self->sink.meta(self->sink.context, entry->payload);
-        }
-        return ORR_OK;
+        return take_meta(self, at, entry->payload);
     case FRAME_STORED:
         self->mark = MAX(self->mark, mark_of(entry));
         self->has_ages |= is_age(entry);
@@ -243,8 +266,9 @@ orr_replay_read_on(OrrLogLoader *self)
                                  "a broken entry with whole ones after it");
     }
     self->cut = (Cut){self->file, at};
-    self->result.torn_size += self->file->content.size - at + self->parts.size;
-    orr_group_parts_clear(&self->parts); /* No command continues in the next log. */
+    self->result.torn_size +=
+        self->file->content.size - at + (self->parts_have_ended ? 0 : self->parts.size);
+    self->parts_have_ended = true;
     return ORR_OK;
 }
 

@@ -161,6 +161,31 @@ def check_compressed_folder(old, method):
     stop(node)
 
 
+def keep_writes_after_a_torn_command(old):
+    """The old program applies the first parts of a large command, as when it takes over in the middle of one."""
+    node = Node(NEW, WORK, "torn", ["--cluster", "main", "--slots", "0-16383"])
+
+    def start(program):
+        node.orreryd = program
+        node.start()
+        assert wait_for(lambda: ask(node.port, "SET", "probe", "1") == b"OK", 60)
+
+    start(NEW)
+    assert ask(node.port, "MSET", *(word for i in range(250) for word in (f"{{t}}{i}", "v" * 40000))) == b"OK"
+    node.process.kill()
+    node.process.wait()
+    log = max(glob.glob(os.path.join(node.directory, "log.*")), key=os.path.getsize)
+    os.truncate(log, 6000000)
+    start(old)
+    assert ask(node.port, "DEL", "{t}0") == 1 and ask(node.port, "SET", "later", "1") == b"OK"
+    wanted = contents(Client([node.port]))
+    stop(node)
+    start(NEW)
+    check(2 < len(wanted) < 250 and contents(Client([node.port])) == wanted,
+          "the new program has all that the old one had after a torn command")
+    stop(node)
+
+
 def contents(client):
     """Each key with its value and the moment it expires."""
     found = {}
@@ -456,6 +481,7 @@ def main():
         end_children()
         keep_called_off_keys(old)
         if VERSION == "0.2.0":
+            keep_writes_after_a_torn_command(old)
             switch_to_raft(old)
             end_children()
             reuse_emptied_hashes(old)

@@ -19,6 +19,16 @@ recover_meta(void *context, OrrBytes bytes)
     }
 }
 
+static bool
+counts_parts(void *context, OrrBytes meta, size_t size)
+{
+    const OrrNode *node = context;
+    OrrLineage lineage;
+
+    return node->era.kind->streams && orr_lineage_decode(meta, &lineage) == ORR_OK &&
+           lineage.offset == orr_replication_lineage(node->replication)->offset + size;
+}
+
 static void
 recover_records(void *context, OrrBytes records)
 {
@@ -84,6 +94,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
                            node->config.settings.hash_slot_by, node->keyspace, &sink);
     orr_log_loader_set_codecs(node->data.loader, &node->data.codecs);
     orr_log_loader_on_trailer(node->data.loader, recover_deletes);
+    orr_log_loader_on_parts(node->data.loader, counts_parts);
     if (ORR_PLANTED(&node->config.settings, HOLES_REFUSED)) {
         orr_log_loader_refuse_holes(node->data.loader);
     }

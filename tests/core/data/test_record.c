@@ -3,7 +3,10 @@
 #include <orrery/orrery.h>
 
 #include "data/crc32c.h"
+#include "data/group_parts.h"
 #include "wire/bytes.h"
+
+#include <stdlib.h>
 
 static OrrRecord
 sample(void)
@@ -166,6 +169,23 @@ test_groups_hold_whole_records(void)
     T_EQ(orr_record_decode(orr_bytes(outer, grouped), &read, &used), ORR_MALFORMED);
 }
 
+/* A replica of 0.2.0 may take over with the first part of a command, and write on. */
+static void
+test_a_plain_record_ends_an_unfinished_command(void)
+{
+    OrrRecord one = {.kind = ORR_RECORD_DELETE, .version = 7, .key = orr_bytes_of_string("k")};
+    uint8_t plain[128];
+    uint8_t group[256];
+    OrrBytes record = orr_bytes(plain, orr_record_encode(&one, plain));
+    OrrBytes first = orr_bytes(group, orr_group_encode_part(record, 7, 9, true, group));
+    OrrGroupParts parts = {0};
+    uint8_t *memory = NULL;
+
+    T_EQ(orr_group_parts_add(&parts, first, &memory).size, 0);
+    T_EQ(orr_group_parts_add(&parts, record, &memory).size, first.size + record.size);
+    free(memory);
+}
+
 /* The extension of a record follows the bytes of format 1, in the documented layout; without
  * it, a record is what it always was. */
 static void
@@ -271,10 +291,15 @@ test_unknown_extras(void)
 }
 
 static const Test TESTS[] = {
-    TEST(test_checksum_is_castagnoli),    TEST(test_layout_is_the_documented_one),
-    TEST(test_damage_is_noticed),         TEST(test_wrong_parts_are_refused),
-    TEST(test_groups_hold_whole_records), TEST(test_extras_are_behind_the_rest),
-    TEST(test_stamps_are_kept),           TEST(test_unknown_extras),
+    TEST(test_a_plain_record_ends_an_unfinished_command),
+    TEST(test_checksum_is_castagnoli),
+    TEST(test_layout_is_the_documented_one),
+    TEST(test_damage_is_noticed),
+    TEST(test_wrong_parts_are_refused),
+    TEST(test_groups_hold_whole_records),
+    TEST(test_extras_are_behind_the_rest),
+    TEST(test_stamps_are_kept),
+    TEST(test_unknown_extras),
 };
 
 T_MAIN("record", TESTS)
