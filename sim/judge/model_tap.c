@@ -438,10 +438,15 @@ is_predictable(const SimModel *model, const OrrTapCommand *command)
     return model->knows_command;
 }
 
-/* A node may refuse a write for a reason outside of the key, such as its size. */
+/* A node may refuse a write for a reason outside of the key, such as its size. With parts, a
+ * string may share its name with a hash, and COPY refuses such a name. */
 static bool
-is_refusal(const OrrTapCommand *command, OrrBytes reply)
+is_refusal(const SimModel *model, const OrrTapCommand *command, OrrBytes reply)
 {
+    if (model->run.operands->key->next_part != NULL && strcmp(command->name, "copy") == 0 &&
+        g_str_has_prefix(model->given->str, "-WRONGTYPE")) {
+        return true;
+    }
     return command->writes && reply.size > 4 && memcmp(reply.data, "-ERR", 4) == 0 &&
            !orr_bytes_equal(reply, orr_bytes_of_string("-ERR no such key\r\n"));
 }
@@ -474,7 +479,7 @@ on_after(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_wh
     }
     g_string_truncate(model->given, 0);
     sim_model_show_reply(model->given, reply, answer.has_pairs);
-    if (is_known && is_refusal(command, reply)) {
+    if (is_known && is_refusal(model, command, reply)) {
         run->command = command;
         g_string_assign(run->reply, model->given->str);
         expect_no_change(run);

@@ -17,7 +17,7 @@ meta_of(const OrrNode *node, const OrrLineage *lineage)
 static void
 note_generation(OrrNode *node)
 {
-    if (node->era.kind->streams && orr_keyspace_count(node->keyspace) > 0) {
+    if (node->era.kind->streams && node->data.version > 0) {
         orr_log_add_version(node->data.log, node->data.version);
     }
     node->data.save.head_size = 0;

@@ -499,7 +499,23 @@ test_names_and_spans_count_for_the_size(void)
     box_free(box);
 }
 
+static void
+test_a_write_after_a_pause_revives_no_hash(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_ready(1, 0, &settings);
+
+    T_STR_EQ(box_command(box, 0, "hset h old 1\r\npexpire h 1"), ":1\r\n:1\r\n");
+    box->now_ns += 2 * ORR_NS_PER_MS; /* The hash expires before the node's next sweep. */
+    (void)box_command(box, 0, "multi\r\nclient pause 20 write\r\nhset h new 2\r\nexec");
+    box_run(box, ORR_NS_PER_S);
+
+    T_STR_EQ(box_ask(box, 0, "hkeys h"), "*1\r\n$3\r\nnew\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_write_after_a_pause_revives_no_hash),
     TEST(test_names_and_spans_count_for_the_size),
     TEST(test_replicas_never_show_half_a_transaction),
     TEST(test_recovery_never_shows_half_a_transaction),

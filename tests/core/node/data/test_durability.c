@@ -149,6 +149,26 @@ test_versions_go_on_after_a_snapshot(void)
     box_free(box);
 }
 
+/* A replica keeps its versions, and the ledger lists only writes with later ones. */
+static void
+test_versions_go_on_after_an_empty_snapshot(void)
+{
+    Box *box = boot_cluster(orr_settings_default());
+    OrrVersion before;
+
+    T_STR_EQ(box_ask(box, PRIMARY, "MSET {b}a 1 {b}b 1"), "+OK\r\n");
+    before = orr_keyspace_version(orr_node_keyspace(box->nodes[PRIMARY].node));
+    T_STR_EQ(box_ask(box, PRIMARY, "FLUSHALL"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, PRIMARY, "SAVE"), "+OK\r\n");
+    box_kill(box, PRIMARY);
+    box_boot(box, PRIMARY);
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(box_ask(box, PRIMARY, "SET {b}a 2"), "+OK\r\n");
+
+    T_TRUE(orr_keyspace_version(orr_node_keyspace(box->nodes[PRIMARY].node)) > before);
+    box_free(box);
+}
+
 /* The test only pretends that the pages are in use, so it must not allocate another. */
 static void
 test_a_full_arena_refuses_writes(void)
@@ -266,6 +286,7 @@ static const Test TESTS[] = {
     TEST(test_a_planned_failover_waits_for_the_stored_copy),
     TEST(test_a_primary_that_has_lost_its_copy_serves_no_old_files),
     TEST(test_versions_go_on_after_a_snapshot),
+    TEST(test_versions_go_on_after_an_empty_snapshot),
     TEST(test_a_full_arena_refuses_writes),
     TEST(test_replicate_is_answered_after_its_sync),
     TEST(test_a_full_replica_stops),
