@@ -279,16 +279,15 @@ orr_lww_export_has_fields(OrrLww *lww, OrrBytes items, bool or_deletes)
     return false;
 }
 
-OrrStatus
-orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
+static OrrStatus
+absorb(OrrLww *lww, OrrNow now, Source source, OrrBytes items)
 {
     OrrLwwReader reader = {.rest = items};
     g_autoptr(GByteArray) postponed = g_byte_array_new();
-    Source source = {.peer = from != NULL ? orr_lww_find_peer(lww, from) : NULL,
-                     .wanted = true,
-                     .postponed = postponed};
     OrrStatus status = ORR_OK;
 
+    source.wanted = true;
+    source.postponed = postponed;
     lww->now = now;
     if (orr_lww_export_is_early(lww, items)) {
         return ORR_AGAIN;
@@ -301,6 +300,44 @@ orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
         status = orr_lww_merge_in(lww, &reader, &source, &name);
     }
     return status == ORR_OK ? orr_lww_merge_postponed(lww, &source) : status;
+}
+
+OrrStatus
+orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
+{
+    return absorb(lww, now,
+                  (Source){.peer = from != NULL ? orr_lww_find_peer(lww, from) : NULL}, items);
+}
+
+/* Prefers a member in reach, and among these one that has evicted nothing. */
+static const Peer *
+choose_mate(const OrrLww *self)
+{
+    const Peer *best = NULL;
+    int best_rank = -1;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
+        int rank = 2 * lww_is_in_reach(self, peer) + !peer->has_evicted;
+
+        if (rank > best_rank) {
+            best = peer;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+OrrStatus
+orr_lww_absorb_unasked(OrrLww *lww, OrrNow now, OrrBytes items)
+{
+    OrrLwwReader reader = {.rest = items};
+
+    orr_get_marks(&reader, lww->read[0]);
+    if (!reader.failed && !orr_marks_cover(lww->read[0], lww->evicted)) {
+        return ORR_AGAIN;
+    }
+    return absorb(lww, now, (Source){.mate = choose_mate(lww)}, items);
 }
 
 /* Reading items */

@@ -523,9 +523,10 @@ Mark orr_lww_start_of(const OrrCounterShare *share);
 
 /* Where the item of another member comes from. */
 typedef struct Source {
-    Peer *peer;     /* or NULL */
-    bool is_stream; /* the item is the peer's next operation */
-    bool outdated;  /* the sender may have versions whose deletes this member has dropped */
+    Peer *peer;       /* or NULL */
+    const Peer *mate; /* Without `peer`, this one is asked for the rest of a hash; or NULL. */
+    bool is_stream;   /* the item is the peer's next operation */
+    bool outdated;    /* the sender may have versions whose deletes this member has dropped */
     /* Not NULL if it is the other way round: the sender's `seen`. */
     const Marks *rebuild;
     bool wanted; /* the host has asked for it, so it is stored also while the member is full */

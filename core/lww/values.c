@@ -536,6 +536,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     int order = orr_stamp_compare(&news->write.stamp, &ours->write.stamp);
     const OrrVersioned *won = order > 0 ? news : ours;
     const OrrVersioned *lost = order > 0 ? ours : news;
+    const Peer *mate = source->peer != NULL ? source->peer : source->mate;
     Sequel sequel = {0};
     OrrVersioned result;
 
@@ -566,10 +567,10 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {
         sequel.lost_expire_ms = orr_versioned_expire_ms(&item->value);
     }
-    if (self->cache.evicted && self->cache.on_part != NULL && source->peer != NULL &&
+    if (self->cache.evicted && self->cache.on_part != NULL && mate != NULL &&
         ((sequel.valued && name->is_field) || persists_hash(item, &result)) &&
         !orr_lww_has_live_field(self, name, -1)) {
-        orr_lww_begin_part(self, &source->peer->id, name);
+        orr_lww_begin_part(self, &mate->id, name);
     }
     (void)orr_lww_put(self, item, &result, ORR_LWW_MERGED);
     self->cache.begins_part = false;

@@ -253,6 +253,27 @@ def across_cut(cluster):
           "a repair merges them: the delete holds, and the conflict is listed", said)
 
 
+def beside_eviction():
+    """The second member evicts what the first one keeps."""
+    first, second = Cluster("orreryd", [2], *LWW, "--maxmemory-policy", "allkeys-lru").servers
+    need(lambda: second.says("lww_takes_writes:1", "INFO", "lww") and first.ask("SET", "k", "old") == b"OK", "both members write")
+
+    def evict():
+        need(lambda: second.ask("GET", "k") == first.ask("GET", "k"), "the second member has the last write")
+        second.ask("CONFIG", "SET", "maxmemory", 1)
+        need(lambda: second.ask("DBSIZE") == 0, "it evicts all keys")
+        second.ask("CONFIG", "SET", "maxmemory", 1 << 30)
+
+    first.ask("HSET", "h", "a", 1, "b", 2, "c", 3)
+    old = first.ask("AUDIT", "EXPORT", "k")
+    first.ask("SET", "k", "new")
+    evict()
+    second.says("", "AUDIT", "MERGE", old)
+    check(second.ask("GET", "k") != b"old", "an export from before an evicted write brings no old value back")
+    second.ask("AUDIT", "MERGE", first.ask("AUDIT", "EXPORT", "h", "a"))
+    check(second.ask("HLEN", "h") in (0, 3), "one field of an evicted hash does not pass for the whole hash")
+
+
 def test_lww():
     cluster = Cluster("orreryd", [3], *LWW)
     members = cluster.shards[0]
@@ -277,6 +298,7 @@ def test_lww():
     need(lambda: members[0].says("asked", "AUDIT", "HISTORY"), "it compares")
     history(cluster, members[0], "asked")
     across_cut(cluster)
+    beside_eviction()
 
 
 def test_redis():

@@ -1,5 +1,6 @@
 #include "node/commands/command_audit.h"
 
+#include "lww/host.h"
 #include "node/lww/lww_node.h"
 
 #define ID_SHOWN 8 /* hex digits of a node's id in a version */
@@ -105,11 +106,13 @@ orr_audit_run_merge(OrrCommandContext *context)
         return;
     }
 
-    OrrStatus status = orr_lww_absorb(lww, orr_node_lww_now(orr_command_node(context)), NULL,
-                                      context->args[2]);
+    OrrStatus status = orr_lww_absorb_unasked(lww, orr_node_lww_now(orr_command_node(context)),
+                                              context->args[2]);
 
     if (status == ORR_OK) {
         orr_reply_ok(context->reply);
+    } else if (status == ORR_AGAIN) {
+        orr_reply_error(context->reply, "TRYAGAIN writes are under way; export the key again");
     } else {
         orr_reply_error(context->reply,
                         status == ORR_REFUSED
