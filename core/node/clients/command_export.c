@@ -54,6 +54,7 @@ struct OrrExport {
     const char *failure;      /* why the file cannot be completed; or NULL */
     size_t put_size;          /* bytes of all values so far, with their names */
     size_t early_size;        /* bytes that changes have added, less those sent since */
+    OrrSlotSet hidden;        /* A move was filling or emptying these at the file's moment. */
     /* Sets of GBytes: these keys are in the file, or did not exist at its moment. */
     GHashTable *done_here;  /* in the slot of `names` */
     GHashTable *done_ahead; /* in later slots */
@@ -204,8 +205,11 @@ add_key(const OrrNode *node, OrrExport *export)
             export->slot = ENDED;
             return false;
         }
-        (void)orr_keyspace_scan_slot(node->keyspace, (uint16_t)export->slot++, 0, SIZE_MAX,
-                                     node->context.cluster_ms, note_name, export);
+        if (!orr_slot_set_has(&export->hidden, export->slot)) {
+            (void)orr_keyspace_scan_slot(node->keyspace, (uint16_t)export->slot, 0, SIZE_MAX,
+                                         node->context.cluster_ms, note_name, export);
+        }
+        export->slot++;
     }
     (void)put_once(node, export, (uint16_t)(export->slot - 1),
                    g_queue_pop_head(&export->names));
@@ -263,7 +267,8 @@ before_change(OrrNode *node, const OrrRecord *record)
     for (guint i = 0; i < node->clients.exports->len; i++) {
         OrrExport *export = g_ptr_array_index(node->clients.exports, i);
 
-        if (record->slot + 1u >= export->slot && export->failure == NULL) {
+        if (record->slot + 1u >= export->slot && export->failure == NULL &&
+            !orr_slot_set_has(&export->hidden, record->slot)) {
             put_early(node, export, record);
         }
     }
@@ -295,6 +300,9 @@ begin_export(OrrNode *node)
                                               (GDestroyNotify)g_bytes_unref, NULL);
     export->done_ahead = g_hash_table_new_full(orr_bytes_key_hash, g_bytes_equal,
                                                (GDestroyNotify)g_bytes_unref, NULL);
+    for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        orr_slot_set_put(&export->hidden, slot, orr_keyspace_is_hidden(node->keyspace, slot));
+    }
     g_ptr_array_add(node->clients.exports, export);
     orr_listeners_set(&node->listeners, &LISTENER, true);
     return export;

@@ -3,6 +3,8 @@
 #include "box.h"
 #include "check.h"
 
+#include "node/internal.h"
+
 #include <orrery/slots.h>
 
 static void
@@ -394,6 +396,29 @@ test_a_file_has_its_size(void)
     box_free(box);
 }
 
+/* A move of ranges hides a slot while it fills it, and may end before the file does. */
+static void
+test_a_file_has_no_part_of_an_import(void)
+{
+    OrrEvent taken = {.type = ORR_EVENT_REQUEST, .request.client = 1};
+    Box *box = box_ready(1, 0);
+    OrrKeyspace *keyspace = box->nodes[0].node->keyspace;
+    uint16_t slot = orr_slot_of_key(orr_bytes_of_string("a"));
+
+    connect(box, 0, 1);
+    (void)say(box, 0, 1, "set {a}1 imported");
+    (void)say(box, 0, 1, "set {b}1 served");
+    (void)say(box, 0, 1, "replconf capa eof");
+    orr_keyspace_hide_slot(keyspace, slot, true);
+    (void)say(box, 0, 1, "sync");
+    orr_keyspace_hide_slot(keyspace, slot, false);
+    T_EQ(box_event(box, 0, &taken), ORR_OK);
+
+    T_TRUE(memmem(box->reply->str, box->reply->len, "served", 6) != NULL);
+    T_TRUE(memmem(box->reply->str, box->reply->len, "imported", 8) == NULL);
+    box_free(box);
+}
+
 /* The events in what was heard: "set:k expire:k ". */
 static char *
 events_in(const char *heard)
@@ -660,6 +685,7 @@ static const Test TESTS[] = {
     TEST(test_many_keys_are_watched),
     TEST(test_large_words_are_logged),
     TEST(test_a_file_has_its_size),
+    TEST(test_a_file_has_no_part_of_an_import),
     TEST(test_subscribers_hear_of_keys),
     TEST(test_events_do_not_cut_answers),
 };
