@@ -149,9 +149,13 @@ number_of(OrrBytes info, const char *name)
 static uint64_t
 life_of(OrrBytes info)
 {
-    static const char *const NAMES[] = {
-        "\nrun_id:", "\nmaster_replid:", "\ncmdstat_flushall:calls=",
-        "\ncmdstat_flushdb:calls=", "\ncmdstat_cluster|flushslot:calls="};
+    static const char *const NAMES[] = {"\nrun_id:",
+                                        "\nmaster_replid:",
+                                        "\ncmdstat_flushall:calls=",
+                                        "\ncmdstat_flushdb:calls=",
+                                        "\ncmdstat_cluster|flushslot:calls=",
+                                        "\ncmdstat_cluster|delslots:calls=",
+                                        "\ncmdstat_cluster|delslotsrange:calls="};
     uint64_t life = 0;
 
     for (size_t i = 0; i < G_N_ELEMENTS(NAMES); i++) {

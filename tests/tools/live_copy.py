@@ -250,6 +250,20 @@ def during_copy(command, giver, taker, action):
     return {**json.loads(process.communicate()[0]), "code": process.returncode}
 
 
+def warns_of_late_evictions(command):
+    primary, member = lww_pair()
+    taker = Cluster("orreryd", [1]).servers[0]
+    primary.ask("MSET", *[word for i in range(1000) for word in (f"k{{a}}{i}", 1)])
+    need(lambda: member.ask("DBSIZE") == 1001, "the member has all keys")
+
+    def evict():
+        primary.ask("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", 1)
+        need(lambda: primary.ask("DBSIZE") == 0, "the primary evicts its keys")
+
+    said = during_copy(command, primary, taker, evict)
+    check(said.get("source_evicted") or "has evicted" in str(said["warnings"]), f"{command} warns of keys that are evicted meanwhile", said)
+
+
 def notices_lost_fields(command):
     """Each hash has a field on both shards, so no key is gone."""
     cluster = Cluster("orreryd", [1, 2], "--hash-slot-by", "field")
@@ -342,6 +356,7 @@ warns_of_evicted_keys()
 notices_a_new_primary()
 notices_a_flushed_source()
 for tool in ("copy", "warm"):
+    warns_of_late_evictions(tool)
     notices_lost_fields(tool)
     notices_a_slot_without_its_keys(tool, "source")
     notices_a_slot_without_its_keys(tool, "target")

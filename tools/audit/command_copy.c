@@ -193,6 +193,10 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
                               "it may have lost the keys that were gone, or fields of spread "
                               "hashes; only --replace completes those\n");
     }
+    if (copy->source_evicted) {
+        g_string_append(text, "a primary of the source has evicted keys, so another member may "
+                              "have the keys that were gone; `orrery audit` lists them\n");
+    }
     if (copy->apart != NULL) {
         g_string_append_printf(text, "at the target, %s, so %s\n", copy->apart,
                                started ? "the copy may have overwritten keys of that member"
@@ -202,6 +206,7 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
     }
     sim_text_member(json, "result", result);
     cli_json_bool(json, "source_failed", copy->source_failed);
+    cli_json_bool(json, "source_evicted", copy->source_evicted);
     cli_json_uint(json, "changed_primaries", copy->shaken);
     cli_json_uint(json, "copied", copy->copied);
     cli_json_uint(json, "copied_bytes", copy->bytes);
@@ -225,6 +230,15 @@ static char *
 check_members(const SimCopy *copy)
 {
     return copy->replace ? NULL : sim_scan_check_members(copy->walk->target);
+}
+
+static bool
+has_evicted(SimServers *servers)
+{
+    g_autoptr(GPtrArray) warnings = g_ptr_array_new_with_free_func(g_free);
+
+    sim_scan_check_evictions(servers, warnings);
+    return warnings->len > 0;
 }
 
 static int
@@ -269,6 +283,7 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
         sim_walk_reconnect(walk);
         copy_and_count_losses(&copy, census);
         copy.apart = apart = check_members(&copy);
+        copy.source_evicted = copy.gone > 0 && has_evicted(walk->servers);
         /* A spread hash is not gone when one shard has lost its fields. */
         copy.source_failed = (copy.gone > 0 || census->spread) &&
                              count_changed_primaries(walk->servers, source_stamps) > 0;

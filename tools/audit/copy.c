@@ -11,6 +11,7 @@
 #define BACK_OFF_US 10000u
 #define ROUND_SIZE (8u << 20) /* bytes in one round, by the census and the round before */
 #define FIRST_BATCH 4u
+#define RENEWAL_MS 1000 /* An expiry may grow by this much while its value is read. */
 
 typedef enum Stage { LOOK, READ, WRITE, REPLACE, COUNT_KEPT, COUNT_SOURCE, DONE } Stage;
 
@@ -28,6 +29,8 @@ typedef struct Job {
     int64_t kept_fields; /* of the hash that the target had */
     SimAnswer *dump;
     SimAnswer *answer;
+    SimAnswer *ttl_before; /* These two are read before and after the value. */
+    SimAnswer *ttl_after;
     SimAnswer *memory; /* only for a reader */
     int64_t expire_us; /* by the monotonic clock here, so clocks need not agree; 0: never */
 } Job;
@@ -68,6 +71,13 @@ say_asking(SimServers *side, const Job *job)
     }
 }
 
+static void
+ask_ttl(SimServers *side, const Job *job, SimAnswer **answer)
+{
+    say_asking(side, job);
+    sim_servers_ask(side, job->server, answer, "PTTL %b", job->key);
+}
+
 /* This waits for the servers, and leaves the outcome in `answer`. */
 static void
 ask_by_values(SimServers *side, Job *job)
@@ -97,17 +107,22 @@ ask(SimCopy *self, Job *job)
         fail(self, job, "its slot has no owner");
         return;
     }
+    if (job->stage == READ) {
+        ask_ttl(side, job, &job->ttl_before);
+    }
     say_asking(side, job);
     if (job->stage >= COUNT_KEPT) {
         sim_servers_ask(side, job->server, &job->answer, "HLEN %b", job->key);
     } else if (job->by_values) {
         ask_by_values(side, job);
+        if (job->stage == READ) {
+            ask_ttl(side, job, &job->ttl_after);
+        }
     } else if (job->stage == LOOK) {
         sim_servers_ask(side, job->server, &job->answer, "EXISTS %b", job->key);
     } else if (job->stage == READ) {
         sim_servers_ask(side, job->server, &job->dump, "DUMP %b", job->key);
-        say_asking(side, job);
-        sim_servers_ask(side, job->server, &job->answer, "PTTL %b", job->key);
+        ask_ttl(side, job, &job->answer);
         if (self->reader != NULL) {
             say_asking(side, job);
             sim_servers_ask(side, job->server, &job->memory, "MEMORY USAGE %b", job->key);
@@ -155,6 +170,16 @@ on_error(SimCopy *self, Job *job, const SimAnswer *error)
     }
 }
 
+/* A client may have written the key between the reads of its value and of its expiry. */
+static bool
+has_other_expiry(const Job *job)
+{
+    int64_t before = job->ttl_before->integer;
+    int64_t after = (job->by_values ? job->ttl_after : job->answer)->integer;
+
+    return after != -2 && ((before < 0) != (after < 0) || after > before + RENEWAL_MS);
+}
+
 static void
 take(SimCopy *self, Job *job)
 {
@@ -164,6 +189,13 @@ take(SimCopy *self, Job *job)
 
     if (sim_answer_is_error(answer)) {
         on_error(self, job, answer);
+        return;
+    }
+    if (stage == READ && has_other_expiry(job)) {
+        self->retries++;
+        if (++job->tries == TRIES) {
+            fail(self, job, "clients change its expiry all the time");
+        }
         return;
     }
     job->tries = 0;
@@ -231,6 +263,8 @@ run_batch(SimCopy *self, Job *jobs, size_t count)
     for (size_t i = 0; i < count; i++) {
         sim_answer_free(jobs[i].dump);
         sim_answer_free(jobs[i].answer);
+        sim_answer_free(jobs[i].ttl_before);
+        sim_answer_free(jobs[i].ttl_after);
         sim_answer_free(jobs[i].memory);
         g_clear_pointer(&jobs[i].recipe, g_ptr_array_unref);
     }

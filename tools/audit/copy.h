@@ -36,8 +36,9 @@ typedef struct SimCopy {
     uint64_t evicted; /* by the target meanwhile; the caller counts them */
     uint64_t
         shaken; /* primaries of the target that may have lost keys; the caller counts them */
-    bool source_failed; /* The source may have lost keys or fields; the caller sets it. */
-    const char *apart;  /* sim_scan_check_members() of the target; the caller sets it */
+    bool source_evicted; /* Another member may have keys that were gone; the caller sets it. */
+    bool source_failed;  /* The source may have lost keys or fields; the caller sets it. */
+    const char *apart;   /* sim_scan_check_members() of the target; the caller sets it */
     uint64_t retries;
     GString *last_reason; /* of a failure; the caller creates and frees it */
     uint64_t *new_bytes;  /* by slot: of keys that the target lacks; the caller allocates it */

@@ -153,12 +153,14 @@ sim_scan_check_evictions(SimServers *servers, GPtrArray *warnings)
 
         if (sim_answer_info_number(info, "lww_peers") > 0 &&
             sim_answer_info_number(info, "evicted_keys") > 0) {
-            g_ptr_array_add(
-                warnings,
-                g_strdup_printf(
-                    "%s has evicted keys that another member may still have; such keys, "
-                    "or fields of a spread hash, are left out. `orrery audit` lists them",
-                    server->name));
+            g_autofree char *text = g_strdup_printf(
+                "%s has evicted keys that another member may still have; such keys, "
+                "or fields of a spread hash, are left out. `orrery audit` lists them",
+                server->name);
+
+            if (!g_ptr_array_find_with_equal_func(warnings, text, g_str_equal, NULL)) {
+                g_ptr_array_add(warnings, g_steal_pointer(&text));
+            }
         }
     }
 }

@@ -77,6 +77,7 @@ sim_warm_source_has_failed(SimWarm *warm)
         return false;
     }
     sim_servers_renew(&warm->servers);
+    sim_scan_check_evictions(warm->servers, warm->notes);
     for (guint i = 0; !may_lack && i < warm->servers->all->len; i++) {
         may_lack = sim_walk_is_spread(&(SimWalk){.servers = warm->servers},
                                       sim_server(warm->servers, i));
@@ -144,6 +145,11 @@ scan_all(Listing *listing)
 
     walk.servers = servers;
     walk.probe = NULL;
+    walk.settings.p99_max_ns =
+        0; /* Without a probe, a pace that follows it would never rise. */
+    if (orr_pace_new(&walk.settings, sim_warm_now(), &walk.pace) != ORR_OK) {
+        g_assert_not_reached();
+    }
     walk.paid_bytes = servers->received_bytes;
     sim_walk_begin(&walk, 0);
     g_strlcpy(walk.status, "lists the keys of the source", sizeof walk.status);
@@ -154,6 +160,7 @@ scan_all(Listing *listing)
             sim_walk_scan(&walk, sim_server(servers, i), write_names, listing);
         }
     }
+    orr_pace_free(walk.pace);
 }
 
 static void
