@@ -523,6 +523,24 @@ live_clients_have_unsent(const LiveClients *clients)
 }
 
 static void
+break_answered(gpointer key, gpointer value, gpointer user)
+{
+    Client *client = value;
+
+    (void)key;
+    (void)user;
+    if (client->class != LIVE_CLASS_PUBSUB && live_stream_pending(client->stream) > 0) {
+        live_stream_break(client->stream, EIO);
+    }
+}
+
+void
+live_clients_break_answered(LiveClients *clients)
+{
+    g_hash_table_foreach(clients->by_id, break_answered, NULL);
+}
+
+static void
 drop_client(gpointer key, gpointer value, gpointer user)
 {
     (void)key;

@@ -63,5 +63,7 @@ void live_clients_stop(LiveClients *clients);
 /* True if a client has replies that closing its connection would drop. Subscribers do not
  * count. */
 bool live_clients_have_unsent(const LiveClients *clients);
+/* Closes each connection that has replies queued, and does not send these. */
+void live_clients_break_answered(LiveClients *clients);
 
 #endif

@@ -210,17 +210,20 @@ live_conf_rewrite(LiveConf *conf)
     char *why = NULL;
     g_autofree char *now = NULL;
     gsize size = 0;
+    char *old = conf->text;
+    size_t old_size = conf->text_size;
 
     if (conf->path == NULL) {
         return g_strdup("ERR The server is running without a config file");
     }
     /* what somebody wrote into it meanwhile, comments above all, is not taken back */
     if (config_read_file(conf->path, LIVE_CONF_FILE_MAX, &now, &size, NULL)) {
-        g_free(conf->text);
-        conf->text = g_steal_pointer(&now);
+        conf->text = now;
         conf->text_size = size;
     }
     text = new_text(conf, &why);
+    conf->text = old;
+    conf->text_size = old_size;
     if (text != NULL) {
         why = replace_file(conf->path, text);
     }

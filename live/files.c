@@ -61,18 +61,44 @@ fail_file(File *file, const char *what, int error)
 /* Writing, on the loop's thread */
 
 static void
+reserve_descriptors(LiveFiles *files)
+{
+    for (size_t i = 0; i < SPARE_DESCRIPTORS; i++) {
+        if (files->spares[i] < 0) {
+            files->spares[i] = fcntl(files->directory, F_DUPFD_CLOEXEC, 0);
+        }
+    }
+}
+
+/* A crowd of connections that are being refused may have all other descriptors. */
+static int
+open_in_directory(LiveFiles *files, const char *name, int flags)
+{
+    int fd = openat(files->directory, name, flags | O_CLOEXEC, 0640);
+
+    for (size_t i = 0; i < SPARE_DESCRIPTORS && fd < 0 && errno == EMFILE; i++) {
+        if (files->spares[i] >= 0) {
+            (void)close(files->spares[i]);
+            files->spares[i] = -1;
+            fd = openat(files->directory, name, flags | O_CLOEXEC, 0640);
+        }
+    }
+    return fd;
+}
+
+static void
 open_fd(LiveFiles *files, File *file)
 {
     char name[NAME_SIZE];
     struct stat status;
 
     file_name(file->key, name);
-    file->fd = openat(files->directory, name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
+    file->fd = open_in_directory(files, name, O_WRONLY | O_CREAT | O_APPEND);
     if (file->fd < 0 || fstat(file->fd, &status) < 0) {
         fail_file(file, "open", errno);
         return;
     }
-    file->size = status.st_size;
+    file->size = file->synced_size = status.st_size;
     files->directory_dirty = true;
 }
 
@@ -270,6 +296,32 @@ sync_fd(int fd, int (*sync)(int fd))
     return 0;
 }
 
+/* After a failed sync the kernel may keep the bytes in its cache, and take them for written.
+ * The next start would read them, and continue a log that the disk lacks. So they are written
+ * again.
+ */
+static void
+write_again(int directory, const File *file, off_t end)
+{
+    g_autofree uint8_t *buffer = g_malloc(BUFFER_KEPT);
+    char name[NAME_SIZE];
+    ssize_t size = 0;
+    int fd;
+
+    file_name(file->key, name);
+    fd = openat(directory, name, O_RDWR | O_CLOEXEC);
+    for (off_t at = file->synced_size; fd >= 0 && at < end; at += size) {
+        size = pread(fd, buffer, MIN((size_t)(end - at), BUFFER_KEPT), at);
+        if (size <= 0 || pwrite(fd, buffer, (size_t)size, at) != size) {
+            break;
+        }
+    }
+    if (fd >= 0) {
+        (void)sync_fd(fd, fdatasync);
+        (void)close(fd);
+    }
+}
+
 static void
 run_job(void *user)
 {
@@ -286,6 +338,9 @@ run_job(void *user)
         item->error = job->directory_error;
         if (item->error == 0) {
             item->error = sync_fd(item->file->fd, fdatasync);
+        }
+        if (item->error != 0) {
+            write_again(files->directory, item->file, item->size);
         }
         item->took_ns = live_loop_now().mono_ns - begun_ns;
     }
@@ -313,6 +368,7 @@ end_job(void *user)
         if (item.error != 0) {
             fail_file(item.file, "sync", item.error);
         } else {
+            item.file->synced_size = item.size;
             live_histogram_add(&files->statistics.syncs, item.took_ns);
         }
     }
@@ -337,12 +393,13 @@ end_job(void *user)
     g_array_set_size(job->stores, 0);
     g_array_set_size(job->items, 0);
     g_ptr_array_set_size(job->gone, 0);
+    reserve_descriptors(files);
 }
 
 static void
 add_item(SyncJob *job, File *file)
 {
-    SyncItem item = {.file = file};
+    SyncItem item = {.file = file, .size = file->size};
 
     for (guint i = 0; i < job->items->len; i++) {
         if (g_array_index(job->items, SyncItem, i).file == file) {
@@ -449,6 +506,7 @@ live_files_sync(LiveFiles *files)
         File *file = value;
 
         if (file->error != 0 || (file->dirty && sync_fd(file->fd, fdatasync) != 0)) {
+            write_again(files->directory, file, file->size);
             well = false;
         }
     }
@@ -536,9 +594,15 @@ live_files_new(LiveLoop *loop, const char *directory,
                char **why)
 {
     LiveFiles *files = g_new0(LiveFiles, 1);
+    g_autofree char *path = g_strdup(directory);
 
+    /* With a slash at its end, a path would count as its own parent. */
+    for (size_t size = strlen(path); size > 1 && path[size - 1] == '/'; size--) {
+        path[size - 1] = '\0';
+    }
     *files = (LiveFiles){.loop = loop, .stored = stored, .user = user};
     files->directory = files->lock = -1;
+    memset(files->spares, -1, sizeof files->spares);
     files->open = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, free_file);
     files->queue = g_array_new(FALSE, FALSE, sizeof(Store));
     files->bytes = g_byte_array_new();
@@ -547,9 +611,10 @@ live_files_new(LiveLoop *loop, const char *directory,
     job_init(&files->next);
     job_init(&files->running);
     files->loaded = g_array_new(FALSE, FALSE, sizeof(OrrFile));
-    if (!make_directory(directory)) {
+    if (!make_directory(path)) {
         *why = g_strdup_printf("cannot make %s: %s", directory, g_strerror(errno));
     } else if (lock_directory(files, directory, why)) {
+        reserve_descriptors(files);
         return files;
     }
     live_files_free(files);
@@ -571,6 +636,11 @@ live_files_free(LiveFiles *files)
     job_clear(&files->next);
     job_clear(&files->running);
     g_array_unref(files->loaded);
+    for (size_t i = 0; i < SPARE_DESCRIPTORS; i++) {
+        if (files->spares[i] >= 0) {
+            (void)close(files->spares[i]);
+        }
+    }
     if (files->directory >= 0) {
         (void)close(files->directory);
     }

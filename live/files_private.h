@@ -7,6 +7,8 @@
 
 #include "files.h"
 
+#define SPARE_DESCRIPTORS 8u
+
 extern const char *const live_file_kinds[ORR_FILE_KINDS];
 
 /* A file that is written to. */
@@ -14,6 +16,7 @@ typedef struct File {
     uint64_t key; /* kind and generation */
     int fd;       /* -1: it could not be opened */
     off_t size;
+    off_t synced_size;
     int error;        /* errno: it takes no more */
     unsigned waiting; /* stores of it whose results are not told yet */
     bool dirty;       /* written, not synced */
@@ -33,6 +36,7 @@ typedef struct Store {
 /* One visit to the other thread: syncs, and closing what was removed, which may take long. */
 typedef struct SyncItem {
     File *file;
+    off_t size; /* The sync covers this many bytes. */
     int error;
     OrrTime took_ns;
 } SyncItem;
@@ -52,7 +56,8 @@ struct LiveFiles {
     void *user;
     int directory;
     int lock;
-    GHashTable *open; /* of File */
+    int spares[SPARE_DESCRIPTORS]; /* Connections cannot take these; -1: in use. */
+    GHashTable *open;              /* of File */
     bool directory_dirty;
     GArray *queue;     /* of Store: asked for, not written yet */
     GByteArray *bytes; /* of the queue, one after the other */

@@ -28,6 +28,8 @@ struct LiveHost {
     LiveTls *tls;      /* NULL: nobody wants it */
     LiveTls *next_tls; /* ready to take its place */
     bool reloading;
+    bool reload_due;   /* SIGHUP came while the node was reading its files. */
+    bool settings_due; /* The node has refused `options`, because it was still starting. */
     OrrNode *node;
     LiveDriver driver;
     LiveHttp *http;
@@ -51,10 +53,30 @@ deliver(LiveHost *host, const OrrEvent *event)
     return live_driver_deliver(&host->driver, event);
 }
 
+/* With `everysec` the node answers a write before it hears that the append has failed. These
+ * answers have not left yet. */
+static void
+take_back_replies(LiveHost *host, OrrNow now)
+{
+    OrrNodeView view;
+
+    orr_node_view(host->node, now.mono_ns, &view);
+    if (host->options->node.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC &&
+        !view.disk_failed) {
+        live_clients_break_answered(host->driver.clients);
+    }
+}
+
 static OrrStatus
 step_node(void *user, OrrNow now, const OrrEvent *event, OrrEffects *out)
 {
-    return orr_node_step(((LiveHost *)user)->node, now, event, out);
+    LiveHost *host = user;
+
+    if (event->type == ORR_EVENT_STORED && event->stored.op == 0 &&
+        event->stored.status != ORR_OK) {
+        take_back_replies(host, now);
+    }
+    return orr_node_step(host->node, now, event, out);
 }
 
 static OrrTime
@@ -215,14 +237,21 @@ take_tls(LiveHost *host)
 }
 
 static void
+tell_settings(LiveHost *host)
+{
+    OrrEvent event = {.type = ORR_EVENT_SETTINGS, .settings = &host->options->node.settings};
+
+    host->settings_due = deliver(host, &event) != ORR_OK;
+}
+
+static void
 on_changed(void *user, const LiveOptions *before, const LiveOptions *now)
 {
     LiveHost *host = user;
-    OrrEvent event = {.type = ORR_EVENT_SETTINGS, .settings = &now->node.settings};
 
     host->options = now;
     if (memcmp(&before->node.settings, &now->node.settings, sizeof now->node.settings) != 0) {
-        (void)deliver(host, &event);
+        tell_settings(host);
     }
     live_link_set_self(host->driver.link, &now->node.address);
     take_tls(host);
@@ -256,8 +285,9 @@ on_reload(void *user)
     LiveHost *host = user;
 
     live_log_reopen();
+    host->reload_due = host->loading;
     if (host->loading) {
-        return; /* a node that starts takes no other settings yet */
+        return;
     }
     live_notify_reloading(host->notify);
     host->reloading = true;
@@ -314,8 +344,15 @@ before_wait(void *user)
     if (live_waits_turn(&host->waits, &measured)) {
         (void)deliver(host, &measured);
     }
+    if (host->reload_due && !host->loading && host->failed == NULL) {
+        on_reload(host);
+    }
     live_desk_work(host->desk);
     live_driver_flush(&host->driver);
+    if (host->settings_due && !host->leaving) {
+        tell_settings(host);
+        live_driver_flush(&host->driver);
+    }
     if (host->leaving && !is_handing_over(host)) {
         live_driver_stop(&host->driver, orr_node_is_forwarding(host->node));
     }

@@ -186,6 +186,13 @@ def main():
         refused_at_the_start(node)
         taken_away(node)
         cannot_grow(node)
+        node.process.kill()
+        node = Poor(program, work, "lazy", ["--slots", "0-16383", "--appendfsync", "everysec"])
+        os.mkdir(node.directory)
+        give(node.directory, True)
+        node.start()
+        note(wait_for(lambda: node.says("SET", "early", "1") == "+OK\r\n", 20), "starts with everysec")
+        cannot_grow(node)
         hands_over(program, work)
         comes_back_empty(program, work)
     finally:

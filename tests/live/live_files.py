@@ -163,6 +163,25 @@ def loading(work, orreryd):
     note(node.ask("DBSIZE") == ":%d\r\n" % KEYS, "then all is there")
 
 
+def reloads_while_it_starts(work, orreryd):
+    """A service manager may send SIGHUP as soon as it has heard READY."""
+    node = Node(orreryd, work, "early", ["--slots", "0-16383"])
+    node.files = [os.path.join(work, "early.yaml")]
+    with open(node.files[0], "w") as file:
+        file.write("maxmemory: 1GiB\n")
+    with listen() as manager:
+        node.start()
+        del os.environ["NOTIFY_SOCKET"]
+        while b"READY=1" not in manager.recv(4096):
+            pass
+        node.process.send_signal(signal.SIGSTOP)
+        with open(node.files[0], "w") as file:
+            file.write("maxmemory: 2GiB\n")
+        node.process.send_signal(signal.SIGHUP)
+        node.process.send_signal(signal.SIGCONT)
+    note(wait_for(lambda: "maxmemory:2147483648" in node.ask("INFO", "memory"), 20), "an early SIGHUP takes effect")
+
+
 def main():
     work = tempfile.mkdtemp()
     saved = os.path.join(work, "saved")
@@ -181,6 +200,7 @@ def main():
         lost_and_damaged(node, saved)
         torn(node, saved)
         loading(work, sys.argv[1])
+        reloads_while_it_starts(work, sys.argv[1])
     finally:
         end_children()
         shutil.rmtree(work, ignore_errors=True)

@@ -9,6 +9,7 @@
 #include <ftw.h>
 #include <glib.h>
 #include <glib/gstdio.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -22,6 +23,7 @@ static struct {
     size_t write_max; /* bytes that a write takes at once; 0: all */
     int write;        /* Writes of more than 100 bytes fail with this errno. */
     unsigned fsyncs;  /* of directories */
+    size_t rewritten; /* pwrite() has got this many bytes. */
 } faults;
 
 static void *
@@ -98,6 +100,16 @@ write(int fd, const void *data, size_t size)
         return -1;
     }
     return real(fd, data, faults.write_max == 0 ? size : MIN(size, faults.write_max));
+}
+
+ssize_t
+pwrite(int fd, const void *data, size_t size, off_t at)
+{
+    ssize_t (*real)(int, const void *, size_t, off_t) =
+        (ssize_t (*)(int, const void *, size_t, off_t))original("pwrite64");
+
+    faults.rewritten += size;
+    return real(fd, data, size, at);
 }
 
 #pragma GCC diagnostic pop
@@ -233,6 +245,7 @@ test_a_failed_sync_is_not_forgotten(void)
     store(&rig, 3, 1, 10);
     store(&rig, 4, 2, 10);
     T_STR_EQ(rig.told->str, "1 ok 2 io 3 io 4 ok ");
+    T_EQ(faults.rewritten, 10);
     T_FALSE(live_files_sync(rig.files));
     close_rig(&rig);
 }
@@ -316,10 +329,48 @@ test_new_directories_are_synced(void)
     close_rig(&rig);
 }
 
+static void
+test_a_directory_may_end_in_a_slash(void)
+{
+    Rig rig;
+
+    open_rig(&rig, "a/node/");
+    T_EQ(faults.fsyncs, 2);
+    close_rig(&rig);
+}
+
+static void
+test_a_file_opens_when_no_descriptor_is_left(void)
+{
+    g_autoptr(GArray) taken = g_array_new(FALSE, FALSE, sizeof(int));
+    struct rlimit before;
+    Rig rig;
+
+    open_rig(&rig, "node");
+    T_EQ(getrlimit(RLIMIT_NOFILE, &before), 0);
+    T_EQ(setrlimit(RLIMIT_NOFILE, &(struct rlimit){100, before.rlim_max}), 0);
+    for (int fd = dup(STDERR_FILENO); fd >= 0; fd = dup(STDERR_FILENO)) {
+        g_array_append_val(taken, fd);
+    }
+    store(&rig, 1, 1, 10);
+    for (guint i = 0; i < taken->len; i++) {
+        (void)close(g_array_index(taken, int, i));
+    }
+    T_EQ(setrlimit(RLIMIT_NOFILE, &before), 0);
+
+    T_STR_EQ(rig.told->str, "1 ok ");
+    close_rig(&rig);
+}
+
 static const Test TESTS[] = {
-    TEST(test_short_and_interrupted),      TEST(test_a_failed_sync_is_not_forgotten),
-    TEST(test_an_unreadable_directory),    TEST(test_an_unreadable_block),
-    TEST(test_new_directories_are_synced), TEST(test_a_failed_append_does_not_wait_for_a_sync),
+    TEST(test_a_directory_may_end_in_a_slash),
+    TEST(test_a_file_opens_when_no_descriptor_is_left),
+    TEST(test_short_and_interrupted),
+    TEST(test_a_failed_sync_is_not_forgotten),
+    TEST(test_an_unreadable_directory),
+    TEST(test_an_unreadable_block),
+    TEST(test_new_directories_are_synced),
+    TEST(test_a_failed_append_does_not_wait_for_a_sync),
 };
 
 T_MAIN("disk errors", TESTS)
