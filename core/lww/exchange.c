@@ -329,15 +329,18 @@ choose_mate(const OrrLww *self)
 }
 
 OrrStatus
-orr_lww_absorb_unasked(OrrLww *lww, OrrNow now, OrrBytes items)
+orr_lww_absorb_unasked(OrrLww *lww, OrrNow now, const OrrId *from, bool is_whole,
+                       OrrBytes items)
 {
+    const Peer *mate = from != NULL ? orr_lww_find_peer(lww, from) : NULL;
     OrrLwwReader reader = {.rest = items};
 
     orr_get_marks(&reader, lww->read[0]);
     if (!reader.failed && !orr_marks_cover(lww->read[0], lww->evicted)) {
         return ORR_AGAIN;
     }
-    return absorb(lww, now, (Source){.mate = choose_mate(lww)}, items);
+    mate = mate != NULL ? mate : choose_mate(lww);
+    return absorb(lww, now, (Source){.mate = is_whole ? NULL : mate}, items);
 }
 
 /* Reading items */

@@ -53,9 +53,11 @@ void orr_lww_hurry(OrrLww *lww, OrrNow now);
  * without fields. */
 typedef bool (*OrrLwwPartFunc)(void *context, const OrrId *from, const OrrLwwName *name);
 void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
-/* Works as orr_lww_absorb() for an export that a tool has carried. Its fields may begin a part.
+/* Works as orr_lww_absorb() for an export that a tool has carried. Unless it has a whole key,
+ * its fields may begin a part, whose rest comes from the member `from`, or with NULL from any.
  * ORR_AGAIN: this member has evicted a write that the export's member had yet to receive. */
-OrrStatus orr_lww_absorb_unasked(OrrLww *lww, OrrNow now, OrrBytes items);
+OrrStatus orr_lww_absorb_unasked(OrrLww *lww, OrrNow now, const OrrId *from, bool is_whole,
+                                 OrrBytes items);
 /* The host lacks data that it may not evict, and a rebuild from this member would delete them
  * at a peer. So a full member waits for silent peers as long as one with room does. */
 void orr_lww_set_needs_peers(OrrLww *lww, bool needs_peers);

@@ -5,8 +5,9 @@
 
 #include <string.h>
 
-#define FIELDS_MAX 256u /* in one command */
-#define TRIES 5u        /* of a transaction that a client's write cancels */
+#define FIELDS_MAX 256u       /* in one command */
+#define WHOLE_FIELDS_MAX 256u /* A member that lacks a hash of this size gets it at once. */
+#define TRIES 5u              /* of a transaction that a client's write cancels */
 
 typedef struct Repair {
     SimAuditShard *shard;
@@ -211,6 +212,19 @@ restore(const Repair *self, SimServer *source)
     fail(self, "clients write it all the time");
 }
 
+/* Releases before 0.4.0 take no word after the export. */
+static void
+send_versions(const Repair *self, SimServer *to, OrrBytes versions, const char *origin)
+{
+    const SimAnswer *answer = sim_servers_call(self->servers, to, "AUDIT MERGE %b %b", versions,
+                                               orr_bytes_of_string(origin));
+
+    if (sim_answer_is_error(answer) && strstr(answer->text, "wrong number") != NULL) {
+        answer = sim_servers_call(self->servers, to, "AUDIT MERGE %b", versions);
+    }
+    (void)check(self, answer);
+}
+
 /* Each member of an lww shard merges the versions that the others have of a field, or with NULL
  * of the whole key. */
 static void
@@ -231,9 +245,8 @@ exchange(const Repair *self, GBytes *field)
         sim_servers_wait(self->servers);
         for (size_t to = 0; to < shard->count && check(self, versions); to++) {
             if (to != from && shard->members[to]->trouble == NULL) {
-                (void)check(self,
-                            sim_servers_call(self->servers, shard->members[to],
-                                             "AUDIT MERGE %b", sim_answer_bytes(versions)));
+                send_versions(self, shard->members[to], sim_answer_bytes(versions),
+                              field == NULL ? "WHOLE" : shard->members[from]->id);
             }
         }
     }
@@ -246,8 +259,11 @@ merge(const Repair *self)
 {
     const GPtrArray *parts = self->suspect->parts;
 
-    if (sim_part_kind(parts->pdata[parts->len - 1]) != SIM_AUDIT_PART_FIELD) {
+    if (sim_part_kind(parts->pdata[parts->len - 1]) != SIM_AUDIT_PART_FIELD ||
+        (sim_part_kind(parts->pdata[0]) == SIM_AUDIT_PART_TYPE &&
+         parts->len <= WHOLE_FIELDS_MAX)) {
         exchange(self, NULL);
+        return;
     }
     for (guint i = 0; i < parts->len; i++) {
         if (sim_part_kind(parts->pdata[i]) == SIM_AUDIT_PART_FIELD) {

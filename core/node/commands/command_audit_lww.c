@@ -101,13 +101,22 @@ void
 orr_audit_run_merge(OrrCommandContext *context)
 {
     OrrLww *lww = machine_of(context);
+    bool is_whole = context->arg_count == 4 && orr_arg_is(context->args[3], "whole");
+    bool has_source = context->arg_count > 3 && !is_whole;
+    OrrId from;
 
     if (lww == NULL) {
         return;
     }
+    if (has_source &&
+        (context->arg_count > 4 || orr_id_parse(context->args[3], &from) != ORR_OK)) {
+        orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
+        return;
+    }
 
-    OrrStatus status = orr_lww_absorb_unasked(lww, orr_node_lww_now(orr_command_node(context)),
-                                              context->args[2]);
+    OrrStatus status =
+        orr_lww_absorb_unasked(lww, orr_node_lww_now(orr_command_node(context)),
+                               has_source ? &from : NULL, is_whole, context->args[2]);
 
     if (status == ORR_OK) {
         orr_reply_ok(context->reply);
