@@ -207,6 +207,7 @@ forget_data(OrrNode *node)
     }
     orr_node_leave_loss_behind(node);
     orr_node_empty_keyspace(node);
+    node->data.version = 0; /* The versions of another shard may be lower. */
 }
 
 uint32_t

@@ -169,6 +169,25 @@ test_versions_go_on_after_an_empty_snapshot(void)
     box_free(box);
 }
 
+/* The ledger of the new shard lists only writes with later versions than a successor has. */
+static void
+test_versions_end_with_the_shard(void)
+{
+    Box *box = boot_cluster(orr_settings_default());
+    g_autofree char *replicate =
+        g_strdup_printf("CLUSTER REPLICATE %.40s", box_command(box, OTHER, "CLUSTER MYID") + 5);
+
+    T_STR_EQ(box_ask(box, PRIMARY, "SET {b}a 1"), "+OK\r\n");
+    box_run(box, SECOND);
+    T_STR_EQ(box_ask(box, REPLICA, replicate), "+OK\r\n");
+    box_run(box, 3 * SECOND);
+    box_kill(box, REPLICA);
+    box_boot(box, REPLICA);
+
+    T_EQ(orr_keyspace_version(orr_node_keyspace(box->nodes[REPLICA].node)), 0);
+    box_free(box);
+}
+
 /* The test only pretends that the pages are in use, so it must not allocate another. */
 static void
 test_a_full_arena_refuses_writes(void)
@@ -287,6 +306,7 @@ static const Test TESTS[] = {
     TEST(test_a_primary_that_has_lost_its_copy_serves_no_old_files),
     TEST(test_versions_go_on_after_a_snapshot),
     TEST(test_versions_go_on_after_an_empty_snapshot),
+    TEST(test_versions_end_with_the_shard),
     TEST(test_a_full_arena_refuses_writes),
     TEST(test_replicate_is_answered_after_its_sync),
     TEST(test_a_full_replica_stops),
