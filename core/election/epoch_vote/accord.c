@@ -61,8 +61,11 @@ static bool
 awaits_losers(OrrLeases *leases, OrrTime now_ns, const OrrMember *heir)
 {
     const OrrMembers *members = leases->context->members;
+    bool may_be_cache =
+        !heir->probe.keeps_data && heir != members->self &&
+        (heir->capabilities & (ORR_CAN_HASH_BY_KEY | ORR_CAN_HASH_BY_FIELD)) != 0;
 
-    if (!orr_replication_kind(leases->context->settings)->may_lose_data) {
+    if (!orr_replication_kind(leases->context->settings)->may_lose_data && !may_be_cache) {
         return false;
     }
     for (size_t i = 0; i < members->count; i++) {

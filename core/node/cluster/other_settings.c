@@ -274,7 +274,10 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
     if (tells && pulse->voters_state == ORR_VOTERS_UNKNOWN) {
         return; /* The pulse lacks its optional fields. */
     }
-    if (message->type == ORR_MESSAGE_PONG && probe->settings_answers < CONFIRMING_ANSWERS) {
+    /* The member may have taken this node's slots under the previous rule of `voters`. */
+    if (message->type == ORR_MESSAGE_PONG && probe->settings_answers < CONFIRMING_ANSWERS &&
+        (probe->settings_answers == 0 || !orr_node_is_changing_voters(node) ||
+         pulse->slots_digest == orr_slotmap_digest(node->context.slotmap))) {
         probe->settings_answers++;
     }
     probe->has_mixed_voters = pulse->has_mixed_voters != 0;
@@ -305,6 +308,12 @@ is_leaving_cache(const OrrNode *node)
     return (node->saved.settings & IS_KNOWN_AS_CACHE) != 0 && !orr_node_may_lose_data(node);
 }
 
+bool
+orr_node_has_cache_data(const OrrNode *node)
+{
+    return orr_node_may_lose_data(node) || is_leaving_cache(node);
+}
+
 OrrMember *
 orr_node_unaware_heir(const OrrNode *node)
 {
@@ -329,9 +338,10 @@ orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
     if (!is_leaving_cache(node) || node->life != ORR_LIFE_UP) {
         return;
     }
-    if (heir == NULL) {
-        set_bits(node, IS_KNOWN_AS_CACHE, 0); /* The next write stores it. */
-    } else if (heir->probe.awaiting == 0) {
+    if (heir == NULL && (orr_node_leads(node) || !orr_node_is_primary(node))) {
+        set_bits(node, IS_KNOWN_AS_CACHE, 0);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    } else if (heir != NULL && heir->probe.awaiting == 0) {
         orr_detector_probe(node->detector, node->now.mono_ns, heir, out);
     }
 }

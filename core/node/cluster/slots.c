@@ -2,6 +2,7 @@
 #include "data/lineage.h"
 #include "data/replication_node.h"
 #include "node/base/coordinator.h"
+#include "node/cluster/other_settings.h"
 #include "node/internal.h"
 #include "slotmap/history.h"
 #include "slotmap/runs.h"
@@ -563,7 +564,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
 {
     OrrVersion written = node->data.version;
     bool is_own = orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
-    bool is_cache_gain = is_own && orr_node_is_primary(node) && orr_node_may_lose_data(node);
+    bool is_cache_gain = is_own && orr_node_is_primary(node) && orr_node_has_cache_data(node);
 
     if ((!is_own && assigns_anew(node, claim, true)) ||
         (!wanted && must_remember_move(node, claim))) {

@@ -255,7 +255,8 @@ is_failed_target(const OrrNode *node, uint16_t slot, const OrrMember *target)
 {
     return target->state == ORR_MEMBER_FAILED && orr_open_find(node->moves, slot) == NULL &&
            !orr_abandoned_has(node->moves, slot, &target->shard->id) &&
-           !orr_node_may_lose_data(node) && !orr_imitates(&node->config.settings);
+           (!orr_node_may_lose_data(node) || target->probe.keeps_data) &&
+           !orr_imitates(&node->config.settings);
 }
 
 /* True if the target has yet to accept the slot; the command is then taken care of. */

@@ -29,6 +29,22 @@ could_be_elected(const OrrNode *node, const OrrMember *failed)
 }
 
 bool
+orr_mates_are_caches(const OrrNode *node)
+{
+    if (!orr_node_may_lose_data(node)) {
+        return false;
+    }
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->probe.keeps_data && orr_member_counts(mate) &&
+            mate->role != ORR_ROLE_WITNESS) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
 orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member)
 {
     const OrrMember *self = orr_node_self(node);
@@ -38,7 +54,7 @@ orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member)
         return false;
     }
     return member->state == ORR_MEMBER_ALIVE ||
-           (set == ORR_MATES_ELECTABLE && !orr_node_may_lose_data(node) &&
+           (set == ORR_MATES_ELECTABLE && !orr_mates_are_caches(node) &&
             could_be_elected(node, member));
 }
 

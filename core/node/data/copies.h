@@ -56,5 +56,8 @@ OrrMateSet orr_mates_without(const OrrNode *node, OrrMateSet set, const OrrMembe
  * every member takes writes, it is another member while this node cannot reach the primary.
  * `shard` may be NULL. */
 OrrMember *orr_copies_contact(const OrrNode *node, const OrrShard *shard);
+/* True if this node is a cache, and no member of its shard has said otherwise. Moves then wait
+ * for no replica, because a successor drops the keys of open slots. */
+bool orr_mates_are_caches(const OrrNode *node);
 
 #endif

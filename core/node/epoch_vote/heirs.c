@@ -14,8 +14,8 @@
  * for that, as a rule for a round trip.
  *
  * An owner that is cut off may give slots away while its lease lasts. That gift must lose when
- * the cut heals, because an heir serves the slots by then. So a gift raises the version by one
- * and an inheritance by two or more, and a node passes on no slot before a majority knows that
+ * the cut heals, because an heir serves the slots by then. So a gift takes the next epoch,
+ * an inheritance skips several, and a node passes on no slot before a majority knows that
  * it has it.
  *
  * When is the lease over? A voter that accuses the owner has not been answered by it for a node
@@ -36,13 +36,20 @@ heirs_of(const OrrNode *node)
     return &orr_vote_state(node)->heirs;
 }
 
-bool
-orr_node_has_heirs(const OrrNode *node)
+static bool
+has_heirs(const OrrNode *node)
 {
     const OrrSettings *settings = &node->config.settings;
 
-    return orr_node_may_lose_data(node) && node->election->kind->leases != NULL &&
-           settings->failover && !ORR_PLANTED(settings, NO_HEIRS);
+    return orr_node_has_cache_data(node) && node->election->kind->leases != NULL &&
+           !ORR_PLANTED(settings, NO_HEIRS);
+}
+
+/* With `failover: no` a node starts no inheritance, but others may still give it slots. */
+static bool
+shares_out_dead(const OrrNode *node)
+{
+    return has_heirs(node) && orr_node_may_lose_data(node) && node->config.settings.failover;
 }
 
 static bool
@@ -94,7 +101,7 @@ orr_node_note_dead_shards(OrrNode *node)
     bool none_before = heirs_of(node)->inherit_at == ORR_NEVER;
 
     heirs_of(node)->inherit_at = ORR_NEVER;
-    if (!orr_node_has_heirs(node) || (members->slots_unserved == 0 && none_before)) {
+    if (!shares_out_dead(node) || (members->slots_unserved == 0 && none_before)) {
         return;
     }
     for (size_t i = 0; i < members->shard_count; i++) {
@@ -159,8 +166,7 @@ orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
     uint32_t cursor = claim->range.first;
     OrrSlotsRecord part;
 
-    if (!orr_node_has_heirs(node) || !orr_id_equal(&claim->shard, own) ||
-        !orr_node_is_primary(node)) {
+    if (!has_heirs(node) || !orr_id_equal(&claim->shard, own) || !orr_node_is_primary(node)) {
         return;
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
@@ -178,7 +184,7 @@ orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
 void
 orr_node_resume_heritage(OrrNode *node)
 {
-    if (orr_node_has_heirs(node) && orr_node_is_primary(node) &&
+    if (has_heirs(node) && orr_node_is_primary(node) &&
         node->coordinator->decides_alone(node) &&
         orr_slotmap_version(node->context.slotmap) > 1) {
         hold_from(node, 2); /* Slots that have never moved have version 1. */
@@ -297,7 +303,7 @@ orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range)
                 node->role.fence == ORR_FENCE_NO_LEASE ||
                 node->role.fence == ORR_FENCE_NOT_PRIMARY;
 
-    if (orr_node_has_heirs(node) && away) {
+    if (shares_out_dead(node) && away) {
         orr_drain_want_back(node, *range);
     }
 }

@@ -25,8 +25,6 @@ void orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim);
 void orr_node_resume_heritage(OrrNode *node);
 /* At the end of each step: looks whether the voters agree. */
 void orr_node_settle_heritage(OrrNode *node);
-/* True if the others share out the slots of a dead shard. */
-bool orr_node_has_heirs(const OrrNode *node);
 /* This node's shard has lost slots by a claim that it heard. */
 void orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range);
 

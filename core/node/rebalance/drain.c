@@ -67,7 +67,8 @@ follow_plan(const OrrNode *node, const OrrShard *from, GArray *claims)
         uint32_t cursor = move->range.first;
         OrrSlotsRecord part;
 
-        if (target == NULL || target->shard == from || !is_well(target)) {
+        if (target == NULL || target->shard == from || !is_well(target) ||
+            target->probe.keeps_data) {
             continue;
         }
         while (orr_slotmap_next(node->context.slotmap, &cursor, move->range.last, &part) ==

@@ -2,6 +2,7 @@
 
 #include "data/replication_node.h"
 #include "membership/tell.h"
+#include "node/cluster/other_settings.h"
 #include "node/data/copies.h"
 #include "node/moves/outside/away.h"
 #include "node/moves/ranges/ranges.h"
@@ -428,7 +429,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->effective = reign > 0; /* keys may have left already */
         open->inherited = open->may_be_given = reign > 0;
         open->is_from_predecessor |= was_replica;
-        open->has_stale_keys |= was_replica && orr_node_may_lose_data(node);
+        open->has_stale_keys |= was_replica && orr_node_has_cache_data(node);
         open->has_removal = true;
         open->removed_at = 0;
         if (reign > 0) {

@@ -15,6 +15,7 @@
 
 #include "data/replication_node.h"
 #include "node/base/notes.h"
+#include "node/cluster/other_settings.h"
 
 #define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
 
@@ -216,7 +217,7 @@ orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out)
 {
     GArray *slots = node->moves->open;
 
-    for (guint i = 0; i < slots->len && orr_node_may_lose_data(node); i++) {
+    for (guint i = 0; i < slots->len; i++) {
         OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
 
         if (!orr_node_leads(node)) {
@@ -235,7 +236,7 @@ orr_back_drop_doubtful_imports(OrrNode *node, const OrrSlotsRecord *claim, OrrEf
 {
     const GArray *slots = node->moves->open;
 
-    if (!orr_node_may_lose_data(node) || !orr_node_is_primary(node) ||
+    if (!orr_node_has_cache_data(node) || !orr_node_is_primary(node) ||
         !orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id)) {
         return;
     }

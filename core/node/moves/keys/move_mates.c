@@ -61,7 +61,7 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
 bool
 orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
 {
-    return orr_node_may_lose_data(node) ||
+    return orr_mates_are_caches(node) ||
            orr_node_is_safe(node, offset, (OrrHolders){.all = set});
 }
 
@@ -104,7 +104,7 @@ orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessa
         return false;
     }
     mate = find_mate(moves, peer);
-    waits = mate->known < table_of_data(node) && !orr_node_may_lose_data(node);
+    waits = mate->known < table_of_data(node) && !orr_mates_are_caches(node);
     /* A wiped replica of an earlier release may return with the same incarnation. */
     if (!waits && request->sync.offset == 0 && moves->number > 0) {
         mate->known = 0;

@@ -45,7 +45,8 @@ orr_offer_slot(OrrNode *node, uint16_t slot, const OrrMember *target)
 {
     OrrOffer *offer;
 
-    if (orr_node_may_lose_data(node) || orr_imitates(&node->config.settings)) {
+    if ((orr_node_may_lose_data(node) && !target->probe.keeps_data) ||
+        orr_imitates(&node->config.settings)) {
         return true; /* A cache empties the slots that it gains. */
     }
     offer = find_or_add(node, slot, &target->shard->id);
