@@ -38,6 +38,7 @@
 struct OrrReads {
     bool has_level;
     bool has_token;
+    bool has_earlier_era; /* The token has writes that only a member with all data has. */
     OrrReadLevel level;
     uint64_t shard; /* of `after` and `seen` */
     uint64_t era;
@@ -101,6 +102,7 @@ present_reads(const OrrNode *node, OrrClient *client)
         reads->shard != orr_node_lww_shard(node)) {
         reads->era = node->lww.inside->era.number;
         reads->shard = orr_node_lww_shard(node);
+        reads->has_earlier_era |= reads->after->len > 0 || reads->seen->len > 0;
         g_byte_array_set_size(reads->after, 0);
         g_byte_array_set_size(reads->seen, 0);
     }
@@ -192,7 +194,8 @@ is_part(OrrBytes part)
 }
 
 static bool
-take_part(const OrrNode *node, OrrBytes part, GByteArray *after, GString *others)
+take_part(const OrrNode *node, OrrBytes part, GByteArray *after, GString *others,
+          bool *has_earlier_era)
 {
     g_autoptr(GByteArray) token = g_byte_array_new();
 
@@ -205,6 +208,7 @@ take_part(const OrrNode *node, OrrBytes part, GByteArray *after, GString *others
         return true;
     }
     if (hex_number(part.data + SHARD_DIGITS + 1, ERA_DIGITS) < node->lww.inside->era.number) {
+        *has_earlier_era = true;
         return true;
     }
     for (size_t i = HEAD_SIZE; i < part.size; i += 2) {
@@ -225,6 +229,7 @@ orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text)
     OrrReads *reads = present_reads(node, client);
     g_autoptr(GByteArray) after = g_byte_array_new();
     g_autoptr(GString) others = g_string_new(NULL);
+    bool has_earlier_era = false;
 
     if (text.size > ORR_TOKEN_SIZE_MAX) {
         return false;
@@ -233,7 +238,8 @@ orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text)
         const uint8_t *dot = memchr(text.data + at, '.', text.size - at);
         size_t end = dot != NULL ? (size_t)(dot - text.data) : text.size;
 
-        if (!take_part(node, orr_bytes(text.data + at, end - at), after, others)) {
+        if (!take_part(node, orr_bytes(text.data + at, end - at), after, others,
+                       &has_earlier_era)) {
             return false;
         }
         at = end + 1;
@@ -241,6 +247,7 @@ orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text)
     orr_array_assign(reads->after, orr_array_bytes(after));
     g_byte_array_set_size(reads->seen, 0);
     reads->has_token = text.size > 0;
+    reads->has_earlier_era = has_earlier_era;
     g_string_assign(reads->others, others->str);
     return true;
 }
@@ -580,7 +587,7 @@ find_obstacle(OrrNode *node, const OrrCommandContext *context, guint needed, boo
     }
     /* The writes of another shard may have moved here, and this member may lack them. */
     return has_writes(node, reads->after) &&
-                   (reads->others->len == 0 ||
+                   ((reads->others->len == 0 && !reads->has_earlier_era) ||
                     (node->lww.inside->flags_told & ORR_ERA_FILLING) == 0)
                ? NULL
                : "TRYAGAIN This node does not have all writes of the token yet";

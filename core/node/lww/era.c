@@ -556,6 +556,10 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
         if (self->obstacle == NULL && may_begin_era(node, out)) {
             begin_era(node, out);
         }
+    } else if (!is_lww && orr_node_is_primary(node) &&
+               orr_era_in_log(node) == self->era.number + 1) {
+        self->obstacle =
+            "the Raft log has the change: remove values above 2 MiB, then set lww and back";
     }
 }
 
@@ -589,6 +593,9 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
     orr_prepare_step(node);
     orr_era_update_agreement(node, moves_keys, out);
+    if (self->copy == NULL) {
+        orr_prepare_step(node); /* A node that has just been bound must try its data first. */
+    }
     change_if_due(node, moves_keys, out);
     if (self->was_blank && orr_node_leads(node) && !may_have_lost_era(node)) {
         self->was_blank = false;

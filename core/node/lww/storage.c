@@ -214,10 +214,15 @@ orr_node_lww_note_generation(OrrNode *node)
 
 /* Converting */
 
+/* A member that follows into lww unprepared may have values that are too large for it. */
 static void
 import(const OrrRecord *record, void *context)
 {
-    (void)orr_lww_import(context, record);
+    OrrNode *node = context;
+
+    if (orr_lww_import(node->lww.machine, record) == ORR_FULL && node->life == ORR_LIFE_UP) {
+        orr_replication_lose_write(node->replication, record, node->out);
+    }
 }
 
 static void
@@ -255,8 +260,7 @@ to_lww(OrrNode *node)
     }
     if (prepared == NULL) {
         if (!node->lww.inside->filling) {
-            (void)orr_keyspace_iterate(node->keyspace, &all, SIZE_MAX, import,
-                                       node->lww.machine);
+            (void)orr_keyspace_iterate(node->keyspace, &all, SIZE_MAX, import, node);
         }
         orr_node_empty_keyspace(node);
         orr_lww_share_with(node->lww.machine, &node->keyspace);

@@ -463,6 +463,35 @@ test_a_large_value_is_not_lost(void)
     box_free(box);
 }
 
+/* The member loses its disk, and is cut off while it fetches the data. */
+static void
+test_a_token_of_an_earlier_era_needs_the_data(void)
+{
+    Box *box = boot_async();
+    g_autofree char *token = NULL;
+
+    for (int step = 0; step < 3; step++) {
+        all_want(box, step != 1);
+        box_run(box, 12 * SECOND);
+        token =
+            step == 0 ? g_strdup(say(box, 0, "SET cart 3;LWW TOKEN") + strlen("OK ")) : token;
+    }
+    box_kill(box, 2);
+    box_wipe(box, 2, true);
+    box_boot(box, 2);
+    for (int i = 0; i < 100000 && orr_node_lww(box->nodes[2].node) == NULL; i++) {
+        box_run(box, MS / 10);
+    }
+    isolate(box, 2);
+    box_run(box, 10 * SECOND);
+    T_STR_EQ(say(box, 2, "GET cart"), "nil");
+
+    (void)say(box, 2, "LWW AFTER %s;GET cart", token);
+    box_run(box, 3 * SECOND);
+    T_HAS(heard(box), "-TRYAGAIN");
+    box_free(box);
+}
+
 /* A member leaves by CLUSTER RESET. Its data go, and that deletes nothing at the others. */
 static void
 test_reset_deletes_nothing(void)
@@ -573,6 +602,7 @@ static const Test tests[] = {
     TEST(test_a_replica_is_behind),
     TEST(test_back_waits_for_all_writes),
     TEST(test_a_large_value_is_not_lost),
+    TEST(test_a_token_of_an_earlier_era_needs_the_data),
     TEST(test_reset_deletes_nothing),
     TEST(test_random_changes),
     TEST(test_a_replica_is_set_back),
