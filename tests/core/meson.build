@@ -144,6 +144,7 @@ core_tests = {
     'move_back',
     'move_new_shard',
     'move_old_release',
+    'move_expiry',
     'move_spread',
     'move_watch',
     'move_missed',

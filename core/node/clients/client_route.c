@@ -68,6 +68,7 @@ typedef struct KeyCount {
     size_t missing;
     size_t under_way; /* to another node, or from one */
     size_t returned;
+    int64_t at_ms; /* Keys that have expired at this time are missing. */
 } KeyCount;
 
 static bool
@@ -99,8 +100,7 @@ count_key(OrrNode *node, const OrrCommand *command, size_t index, uint16_t slot,
 {
     bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
     OrrValue value;
-    bool missing =
-        orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) != ORR_OK;
+    bool missing = orr_keyspace_get(node->keyspace, slot, key, result->at_ms, &value) != ORR_OK;
 
     /* A replica that lacks the expiry must get a delete before the writer goes to the target.
      */
@@ -151,7 +151,8 @@ static KeyCount
 count_keys(OrrNode *node, const OrrCommandContext *context, uint16_t slot)
 {
     const OrrClient *client = context->client;
-    KeyCount result = {0, 0, 0, 0};
+    KeyCount result = {.at_ms =
+                           context->sees_expired ? ORR_ANY_TIME : node->context.cluster_ms};
 
     if (!orr_transaction_is_open(client) || !orr_transaction_is_exec(context->command)) {
         count_keys_of(node, context->command, context->args, context->arg_count, slot, &result);

@@ -185,7 +185,7 @@ has_any(OrrCommandContext *context, const OrrMigrate *wish)
 
     for (size_t i = 0; i < wish->key_count; i++) {
         if (orr_keyspace_get(context->keyspace, orr_slot_of_key(wish->keys[i]), wish->keys[i],
-                             context->wall_ms, &value) == ORR_OK) {
+                             orr_move_lookup_ms(orr_command_node(context)), &value) == ORR_OK) {
             return true;
         }
     }

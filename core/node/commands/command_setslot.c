@@ -121,6 +121,7 @@ roll_back(OrrNode *node, uint16_t slot)
     if (open == NULL || open->state != ORR_OPEN_MIGRATING || !orr_node_owns(node, slot)) {
         return false;
     }
+    open->unfit_limit = 0; /* The key that did not fit may be gone. */
     orr_back_begin(node, open, node->out);
     return true;
 }

@@ -42,14 +42,18 @@ excess(const OrrNode *node)
 }
 
 /* A key on its way from node to node stays: the rest of it would still come, and be taken for
- * all of it. */
+ * all of it. If the policy keeps choosing such keys, the node chooses at random. */
 static bool
 find_victim(OrrNode *node, OrrValue *victim)
 {
     const OrrSettings *settings = &node->config.settings;
+    OrrEviction policy = settings->maxmemory_policy;
+    bool takes_all = policy == ORR_EVICTION_ALLKEYS_LRU || policy == ORR_EVICTION_ALLKEYS_LFU ||
+                     policy == ORR_EVICTION_ALLKEYS_RANDOM;
+    OrrEviction random = takes_all ? ORR_EVICTION_ALLKEYS_RANDOM : ORR_EVICTION_VOLATILE_RANDOM;
 
-    for (unsigned i = 0; i < TRIES_MAX; i++) {
-        if (orr_keyspace_victim(node->keyspace, settings->maxmemory_policy,
+    for (unsigned i = 0; i < 2 * TRIES_MAX; i++) {
+        if (orr_keyspace_victim(node->keyspace, i < TRIES_MAX ? policy : random,
                                 settings->maxmemory_samples, &node->context.rng,
                                 victim) != ORR_OK) {
             return false;

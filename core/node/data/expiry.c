@@ -45,7 +45,8 @@ expire(const OrrRecord *record, void *context)
         expire_field(node, &gone);
         return;
     }
-    if (is_arriving(node, record->slot, record->key)) {
+    if (is_arriving(node, record->slot, record->key) ||
+        node->transit.is_sent(node, record->slot, record->key)) {
         return;
     }
     ORR_TELL_LISTENERS(on_drop, node, ORR_DROP_EXPIRED, record->key);

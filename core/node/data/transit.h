@@ -19,6 +19,8 @@ enum {
 typedef struct OrrTransit {
     /* True while the key is on its way to another node or from one, or may be. */
     bool (*has_key)(const OrrNode *node, uint16_t slot, OrrBytes key);
+    /* True while this node sends the key. Any delete of it then counts as that of the move. */
+    bool (*is_sent)(const OrrNode *node, uint16_t slot, OrrBytes key);
     /* Returns ORR_TRANSIT_... */
     unsigned (*of_slot)(const OrrNode *node, uint16_t slot);
     /* The claim is about to be applied. */

@@ -38,6 +38,9 @@ void orr_node_flushes_slots(OrrNode *node, OrrSlotRange range, OrrEffects *out);
 void orr_node_moves_reset(OrrNode *node, OrrEffects *out);
 /* The slot has been given or taken: it is not on the move any more. */
 void orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out);
+/* A move leaves behind the keys that have expired at this time. While the node deletes no
+ * expired keys, they travel with their deadlines. */
+int64_t orr_move_lookup_ms(const OrrNode *node);
 /* False: none of those below can be true of anything. */
 bool orr_node_moves_keys(const OrrNode *node);
 /* True if this node has keys of an import that was called off. The source may ask for them. */

@@ -133,6 +133,7 @@ orr_node_moves_begin(OrrNode *node)
     moves->tell_at = ORR_NEVER;
     node->moves = moves;
     node->transit.has_key = has_key;
+    node->transit.is_sent = orr_node_is_frozen;
     node->transit.of_slot = of_slot;
     node->transit.on_claim = on_claim;
     node->transit.keep_strays = keep_strays;
@@ -164,6 +165,15 @@ orr_node_moves_free(OrrNode *node)
 }
 
 /* Words that all files of moving share */
+
+int64_t
+orr_move_lookup_ms(const OrrNode *node)
+{
+    return node->config.settings.import_mode ||
+                   orr_cluster_clock_is_in_doubt(&node->context, node->now.mono_ns)
+               ? ORR_ANY_TIME
+               : node->context.cluster_ms;
+}
 
 uint64_t
 orr_move_next_number(OrrNode *node)

@@ -322,5 +322,5 @@ orr_node_holds_redirects(const OrrNode *node, uint16_t slot)
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
     return open != NULL && open->state == ORR_OPEN_MIGRATING &&
-           (open->inherited || open->has_removal) && !orr_node_may_lose_data(node);
+           (open->inherited || open->has_removal) && !orr_mates_are_caches(node);
 }

@@ -7,7 +7,7 @@ has(const OrrNode *node, uint16_t slot, OrrBytes key)
 {
     OrrValue value;
 
-    return orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) ==
+    return orr_keyspace_get(node->keyspace, slot, key, orr_move_lookup_ms(node), &value) ==
            ORR_OK;
 }
 

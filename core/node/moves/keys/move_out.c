@@ -104,10 +104,11 @@ static void
 read_cell(OrrNode *node, OrrTransfer *transfer)
 {
     OrrCellName cell = orr_cell_name(g_ptr_array_index(transfer->cells, transfer->cell));
+    /* The target would take the first fields of a hash for all, if it expired after them. */
+    int64_t at_ms = transfer->cursor != 0 ? ORR_ANY_TIME : orr_move_lookup_ms(node);
     OrrValue value;
 
-    if (orr_keyspace_get(node->keyspace, cell.slot, cell.key, node->context.cluster_ms,
-                         &value) != ORR_OK) {
+    if (orr_keyspace_get(node->keyspace, cell.slot, cell.key, at_ms, &value) != ORR_OK) {
         transfer->cursor = 0; /* it has expired meanwhile */
     } else if (value.type == ORR_KEY_STRING) {
         OrrRecord record = {.kind = ORR_RECORD_STRING,

@@ -320,7 +320,7 @@ delete_expired(OrrNode *node, uint16_t slot)
         OrrCellName cell = orr_cell_name(g_ptr_array_index(cells, i));
         OrrValue value;
 
-        if (orr_keyspace_get(node->keyspace, slot, cell.key, node->context.cluster_ms,
+        if (orr_keyspace_get(node->keyspace, slot, cell.key, orr_move_lookup_ms(node),
                              &value) != ORR_OK &&
             !orr_node_is_staged(node, slot, cell.key)) {
             orr_move_delete(node, &cell, node->out);

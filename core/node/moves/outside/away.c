@@ -181,6 +181,11 @@ take_dump(OrrNode *node, OrrAway *away, OrrDumpStatus status)
     OrrCellName name = orr_cell_name(cell);
     Asked asked = {away->next, away->asking};
 
+    /* A key that has gone since its first bytes were read no longer has its expiry. */
+    if (orr_keyspace_get(node->keyspace, name.slot, name.key, ORR_ANY_TIME, &(OrrValue){0}) !=
+        ORR_OK) {
+        status = ORR_DUMP_GONE;
+    }
     if (status == ORR_DUMP_DONE) {
         write_restore(node, away, &name);
         g_array_append_val(away->asked, asked);
