@@ -529,7 +529,7 @@ break_answered(gpointer key, gpointer value, gpointer user)
 
     (void)key;
     (void)user;
-    if (client->class != LIVE_CLASS_PUBSUB && live_stream_pending(client->stream) > 0) {
+    if (live_stream_pending(client->stream) > 0) {
         live_stream_break(client->stream, EIO);
     }
 }

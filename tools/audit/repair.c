@@ -260,7 +260,7 @@ merge(const Repair *self)
     const GPtrArray *parts = self->suspect->parts;
 
     if (sim_part_kind(parts->pdata[parts->len - 1]) != SIM_AUDIT_PART_FIELD ||
-        (sim_part_kind(parts->pdata[0]) == SIM_AUDIT_PART_TYPE &&
+        (!self->shard->spread && sim_part_kind(parts->pdata[0]) == SIM_AUDIT_PART_TYPE &&
          parts->len <= WHOLE_FIELDS_MAX)) {
         exchange(self, NULL);
         return;

@@ -448,9 +448,11 @@ orr_persist_has_lww_member(OrrPersist *persist, bool has_one)
 }
 
 void
-orr_persist_settings(OrrPersist *persist, uint8_t bits)
+orr_persist_settings(OrrPersist *persist, uint16_t bits)
 {
-    set(persist->state, TAG_SETTINGS, &bits, 1);
+    uint8_t bytes[] = {(uint8_t)bits, (uint8_t)(bits >> 8)};
+
+    set(persist->state, TAG_SETTINGS, bytes, sizeof bytes);
 }
 
 void

@@ -73,7 +73,8 @@ typedef struct OrrSavedState {
     uint32_t voters;    /* the most voters it knew at once; 0: not said */
     bool new_voter;     /* its own vote was a fresh one: members.h */
     uint32_t max_seats; /* It last ran `epoch-vote` with this `max-voters`; 0: not said. */
-    uint8_t settings; /* These bits belong to other_settings.c. Earlier releases stored none. */
+    uint16_t
+        settings; /* These bits belong to other_settings.c. Earlier releases stored none. */
     OrrBytes departed;     /* ids of voters that have gone: members_voters.c; lent */
     OrrBytes forgotten;    /* facts: who had been forgotten then; lent */
     uint64_t lease_length; /* how long leases were: orr_lease_length_pack(); 0: not said */
@@ -127,7 +128,7 @@ void orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one);
 /* Returns false if the value is the same as before. */
 bool orr_persist_peers(OrrPersist *persist, const OrrId *ids, size_t count,
                        const OrrContext *context);
-void orr_persist_settings(OrrPersist *persist, uint8_t bits);
+void orr_persist_settings(OrrPersist *persist, uint16_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);
 void orr_persist_follows_raft(OrrPersist *persist);

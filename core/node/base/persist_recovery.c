@@ -53,6 +53,8 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->boots = orr_take_u64(&life);
     saved->current_epoch = orr_take_u64(&epoch);
     saved->settings = orr_take_u8(&settings);
+    saved->settings |=
+        (uint16_t)(orr_take_u8(&settings) << 8); /* This gives 0 if it is absent. */
     saved->vote.epoch = orr_take_u64(&vote);
     saved->vote.candidate = orr_take_id(&vote);
     if (!shard.failed && orr_fact_next(&shard.rest, &fact) == ORR_OK &&

@@ -105,7 +105,7 @@ replicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     node->role.handover.bids_until = 0;
     node->role.has_changed_shard = true;
     node->transit.leave_shard(node, out);
-    orr_node_drain_reset(node, out);
+    orr_node_forget_drained(node, out);
     orr_members_set_self(node->context.members, self->incarnation + 1, &self->address,
                          &record->shard);
     orr_node_set_incarnation(node, self->incarnation, out);

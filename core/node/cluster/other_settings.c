@@ -17,6 +17,7 @@ enum {
     HAS_OLD_MEMBER = 1u << 5,
     IS_KNOWN_AS_CACHE = 1u << 6,
     HAS_MIXED_VOTERS = 1u << 7, /* A member of any shard differs. */
+    HAS_CACHE_DATA = 1u << 8,
 };
 
 static unsigned
@@ -28,7 +29,7 @@ own_voters(const OrrNode *node)
 static void
 set_bits(OrrNode *node, unsigned mask, unsigned bits)
 {
-    node->saved.settings = (uint8_t)((node->saved.settings & ~mask) | bits);
+    node->saved.settings = (uint16_t)((node->saved.settings & ~mask) | bits);
     orr_persist_settings(node->persist, node->saved.settings);
 }
 
@@ -84,6 +85,8 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
                      orr_node_is_changing_voters(node) || had_fewer_voters(node, saved));
     for (OrrMember *mate = members->self->shard->mates; mate != NULL; mate = mate->next_mate) {
         mate->probe.has_other_voters = is_doubtful && is_other_with_data(node, mate);
+        mate->probe.keeps_data = (saved->settings & HAS_UNLIKE_MEMBER) != 0 &&
+                                 orr_node_may_lose_data(node) && is_other_with_data(node, mate);
     }
     set_bits(node, HAS_OTHER_VOTERS,
              (is_doubtful ? HAS_OTHER_VOTERS : 0) |
@@ -93,7 +96,7 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
         set_bits(node, HAS_OLD_MEMBER, HAS_OLD_MEMBER);
     }
     if (orr_node_may_lose_data(node)) {
-        set_bits(node, IS_KNOWN_AS_CACHE, IS_KNOWN_AS_CACHE);
+        set_bits(node, IS_KNOWN_AS_CACHE | HAS_CACHE_DATA, IS_KNOWN_AS_CACHE | HAS_CACHE_DATA);
     }
 }
 
@@ -251,6 +254,15 @@ note_lww(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *
     }
 }
 
+/* A member sends the complement of its digest while it has not stored its map. */
+static bool
+has_same_slots(const OrrNode *node, const OrrPulse *pulse)
+{
+    uint64_t digest = orr_slotmap_digest(node->context.slotmap);
+
+    return pulse->slots_digest == digest || pulse->slots_digest == ~digest;
+}
+
 void
 orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                           OrrEffects *out)
@@ -277,7 +289,7 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
     /* The member may have taken this node's slots under the previous rule of `voters`. */
     if (message->type == ORR_MESSAGE_PONG && probe->settings_answers < CONFIRMING_ANSWERS &&
         (probe->settings_answers == 0 || !orr_node_is_changing_voters(node) ||
-         pulse->slots_digest == orr_slotmap_digest(node->context.slotmap))) {
+         has_same_slots(node, pulse))) {
         probe->settings_answers++;
     }
     probe->has_mixed_voters = pulse->has_mixed_voters != 0;
@@ -311,7 +323,20 @@ is_leaving_cache(const OrrNode *node)
 bool
 orr_node_has_cache_data(const OrrNode *node)
 {
-    return orr_node_may_lose_data(node) || is_leaving_cache(node);
+    return orr_node_may_lose_data(node) || (node->saved.settings & HAS_CACHE_DATA) != 0;
+}
+
+/* From then on the node may have writes that must last. A primary serves only after its
+ * replicas have heard of its setting. */
+static bool
+takes_lasting_writes(const OrrNode *node)
+{
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+
+    return orr_node_is_primary(node)
+               ? orr_node_leads(node) && orr_node_unaware_heir(node) == NULL
+               : primary != NULL && primary->probe.keeps_data;
 }
 
 OrrMember *
@@ -335,13 +360,19 @@ orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
 {
     OrrMember *heir = orr_node_unaware_heir(node);
 
-    if (!is_leaving_cache(node) || node->life != ORR_LIFE_UP) {
+    if (orr_node_may_lose_data(node) || node->life != ORR_LIFE_UP) {
         return;
     }
-    if (heir == NULL && (orr_node_leads(node) || !orr_node_is_primary(node))) {
-        set_bits(node, IS_KNOWN_AS_CACHE, 0);
+    if (orr_node_has_cache_data(node) && takes_lasting_writes(node)) {
+        set_bits(node, HAS_CACHE_DATA, 0);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
-    } else if (heir != NULL && heir->probe.awaiting == 0) {
+    }
+    if (!is_leaving_cache(node)) {
+        return;
+    }
+    if (heir == NULL) {
+        set_bits(node, IS_KNOWN_AS_CACHE, 0); /* The next write stores it. */
+    } else if (heir->probe.awaiting == 0) {
         orr_detector_probe(node->detector, node->now.mono_ns, heir, out);
     }
 }

@@ -26,7 +26,8 @@ bool orr_node_has_mixed_voters(const OrrNode *node);
  * this node's start counts, too, unless all had a later release before that start. */
 bool orr_node_has_old_member(const OrrNode *node);
 
-/* True if this node is a cache, or was one before its start and has not served since. */
+/* True if this node is a cache, or was one and has since neither served nor followed a primary
+ * that is none. */
 bool orr_node_has_cache_data(const OrrNode *node);
 /* This node was a cache before its start. Returns a member that has not failed and has not
  * heard the new `replication`, so that it would take this node's slots after a failure; or

@@ -42,7 +42,7 @@ typedef struct OrrSaved {
     uint64_t assignments;    /* calls of orr_node_save_assignment() */
     OrrId assigned_to;       /* the shard of the last one */
     uint32_t voters;         /* how many voters the disk says there are; 0: nothing yet */
-    uint8_t settings;        /* The disk has these bits of other_settings.c. */
+    uint16_t settings;       /* The disk has these bits of other_settings.c. */
     OrrTime own_length;      /* how long leases were, when it was written last */
     OrrTime longest_length;
 } OrrSaved;

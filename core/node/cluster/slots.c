@@ -599,6 +599,17 @@ orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot)
     return node->slots.heritage_version != 0 && slot->version >= node->slots.heritage_version;
 }
 
+void
+orr_node_forget_drained(OrrNode *node, OrrEffects *out)
+{
+    (void)out;
+    if (node->drain.count > 0) {
+        orr_persist_drained(node->persist, NULL, 0);
+    }
+    node->drain.count = 0;
+    node->drain.returning = false;
+}
+
 /* Cluster state */
 
 /* One that has just booted, and hears from the others, does not know all of them yet: that a

@@ -75,5 +75,7 @@ void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);
 /* An operator has given this shard a slot without a move, so other shards may have keys of it.
  */
 void orr_node_note_assignment(OrrNode *node);
+/* A cache gives up its claim to the slots that other nodes serve for it. */
+void orr_node_forget_drained(OrrNode *node, OrrEffects *out);
 
 #endif

@@ -410,14 +410,3 @@ orr_node_drain_time(OrrNode *node, OrrEffects *out)
         take_back(node, out);
     }
 }
-
-void
-orr_node_drain_reset(OrrNode *node, OrrEffects *out)
-{
-    (void)out;
-    if (node->drain.count > 0) {
-        orr_persist_drained(node->persist, NULL, 0);
-    }
-    node->drain.count = 0;
-    node->drain.returning = false;
-}

@@ -18,7 +18,6 @@ typedef struct OrrDrain {
 
 /* The node will ask for these slots of a cache, which others serve meanwhile. */
 void orr_drain_want_back(OrrNode *node, OrrSlotRange range);
-void orr_node_drain_reset(OrrNode *node, OrrEffects *out);
 
 void orr_node_drain_time(OrrNode *node, OrrEffects *out);
 /* For OrrMapWorkers: this node may ask for its slots. */
