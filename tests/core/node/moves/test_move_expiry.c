@@ -23,8 +23,8 @@ test_a_hash_that_expires_on_its_way_stays_whole(void)
     box->nodes[TARGET].config.settings.import_mode = true; /* It deletes no expired key. */
     box_boot_all(box);
     box_run(box, 5 * ORR_NS_PER_S);
-    for (int i = 0; i < 300; i++) {
-        g_autofree char *line = g_strdup_printf("HSET {b}h %d %010000d", i, i);
+    for (int i = 0; i < 3000; i++) {
+        g_autofree char *line = g_strdup_printf("HSET {b}h %d %01000d", i, i);
 
         T_STR_EQ(ask(box, SOURCE, line), ":1\r\n");
     }
@@ -33,7 +33,7 @@ test_a_hash_that_expires_on_its_way_stays_whole(void)
     T_STR_EQ(box_ask(box, SOURCE, "PEXPIRE {b}h 10"), ":1\r\n");
     T_STR_EQ(migrate(box, "{b}h"), OK);
 
-    T_EQ(stored_at_target(box, "{b}h").field_count, 300);
+    T_EQ(stored_at_target(box, "{b}h").field_count, 3000);
     box_free(box);
 }
 
