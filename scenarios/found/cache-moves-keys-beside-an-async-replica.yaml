@@ -21,9 +21,9 @@ timeline:
   - 500ms: expect n1 answers SET {06S}k old, SET {06S}d old
   - 800ms: admin n2 CLUSTER SETSLOT 0 IMPORTING n1
   - 850ms: admin n1 CLUSTER SETSLOT 0 MIGRATING n2
-  - 1s: cut n1 <-> n4
-  - 1100ms: admin n1 MIGRATE 10.0.0.2 7000 {06S}d 0 1000
-  - 1200ms: expect n2 answers ASKING, DEL {06S}d -> TRYAGAIN
-  - 1300ms: kill n1
+  - 2s: cut n1 <-> n4
+  - 2100ms: admin n1 MIGRATE 10.0.0.2 7000 {06S}d 0 1000
+  - 2200ms: expect n2 answers ASKING, DEL {06S}d -> TRYAGAIN
+  - 2300ms: kill n1
   - 6s: migrate slots 0 from n4 to n2
   - 11s: expect n2 answers GET {06S}d -> old

@@ -22,9 +22,9 @@ timeline:
   - 1500ms: admin n2 CLUSTER SETSLOT 0 IMPORTING n1
   - 1550ms: admin n1 CLUSTER SETSLOT 0 MIGRATING n2
   - 1600ms: expect n1 answers MIGRATE 10.0.0.2 7000 {06S}k 0 1000 -> OK, MIGRATE 10.0.0.2 7000 {06S}d 0 1000 -> OK
-  - 1620ms: expect n2 answers ASKING, SET {06S}k new -> OK, ASKING, DEL {06S}d -> 1
-  - 1650ms: power off n1
-  - 1700ms: start n1 with replication=async
+  - 1700ms: expect n2 answers ASKING, SET {06S}k new -> OK, ASKING, DEL {06S}d -> 1
+  - 1750ms: power off n1
+  - 1800ms: start n1 with replication=async
   - 4s: migrate slots 0 from n1 to n2
   - 9s: expect n2 answers GET {06S}k -> new
   - 9s: expect n2 answers GET {06S}d -> nil

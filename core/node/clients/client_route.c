@@ -283,7 +283,7 @@ bool
 orr_route_holds_write(OrrNode *node, const OrrCommand *command, uint16_t slot, OrrBytes key)
 {
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
-    KeyCount keys = {0};
+    KeyCount keys = {.at_ms = node->context.cluster_ms};
 
     if (why_slot_waits(node, &view, slot, true) != NULL) {
         return true;

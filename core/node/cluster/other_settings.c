@@ -18,6 +18,10 @@ enum {
     IS_KNOWN_AS_CACHE = 1u << 6,
     HAS_MIXED_VOTERS = 1u << 7, /* A member of any shard differs. */
     HAS_CACHE_DATA = 1u << 8,
+    HAS_MATE_WITH_DATA = 1u << 9, /* A member of the own shard is no cache. */
+    /* The other bits count the boots. An earlier release keeps all bits, and does not count. */
+    ONE_BOOT = 1u << 10,
+    BOOTS = 63 * ONE_BOOT,
 };
 
 static unsigned
@@ -70,6 +74,10 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     bool is_doubtful;
 
     node->saved.settings = saved->settings;
+    if ((saved->settings & BOOTS) != (saved->boots * ONE_BOOT & BOOTS)) {
+        set_bits(node, HAS_CACHE_DATA, 0);
+    }
+    set_bits(node, BOOTS, (unsigned)(node->boot.count * ONE_BOOT & BOOTS));
     if (saved->settings == 0 || has_log) {
         orr_node_end_voters_change(node);
     } else {
@@ -85,7 +93,7 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
                      orr_node_is_changing_voters(node) || had_fewer_voters(node, saved));
     for (OrrMember *mate = members->self->shard->mates; mate != NULL; mate = mate->next_mate) {
         mate->probe.has_other_voters = is_doubtful && is_other_with_data(node, mate);
-        mate->probe.keeps_data = (saved->settings & HAS_UNLIKE_MEMBER) != 0 &&
+        mate->probe.keeps_data = (saved->settings & HAS_MATE_WITH_DATA) != 0 &&
                                  orr_node_may_lose_data(node) && is_other_with_data(node, mate);
     }
     set_bits(node, HAS_OTHER_VOTERS,
@@ -194,7 +202,8 @@ orr_node_has_mixed_voters(const OrrNode *node)
 static void
 store_differences(OrrNode *node, OrrEffects *out)
 {
-    unsigned mask = HAS_OTHER_VOTERS | HAS_UNLIKE_MEMBER | HAS_MIXED_VOTERS;
+    unsigned mask =
+        HAS_OTHER_VOTERS | HAS_UNLIKE_MEMBER | HAS_MIXED_VOTERS | HAS_MATE_WITH_DATA;
     bool has_unlike = !orr_node_may_lose_data(node) || has_unlike_member(node, false, false);
     unsigned bits = has_unlike ? HAS_UNLIKE_MEMBER : 0;
 
@@ -206,6 +215,10 @@ store_differences(OrrNode *node, OrrEffects *out)
          mate = mate->next_mate) {
         if (mate->probe.has_other_voters && is_other_with_data(node, mate)) {
             bits |= HAS_OTHER_VOTERS;
+        }
+        if (mate->probe.keeps_data && orr_node_may_lose_data(node) &&
+            is_other_with_data(node, mate)) {
+            bits |= HAS_MATE_WITH_DATA;
         }
     }
     if (orr_node_misses_members(node)) { /* A missing member may be the one that differs. */
@@ -327,16 +340,19 @@ orr_node_has_cache_data(const OrrNode *node)
 }
 
 /* From then on the node may have writes that must last. A primary serves only after its
- * replicas have heard of its setting. */
+ * replicas have heard of its setting. One that tells no setting counts as no cache. */
 static bool
 takes_lasting_writes(const OrrNode *node)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
 
-    return orr_node_is_primary(node)
-               ? orr_node_leads(node) && orr_node_unaware_heir(node) == NULL
-               : primary != NULL && primary->probe.keeps_data;
+    if (orr_node_is_primary(node)) {
+        return orr_node_leads(node) && orr_node_unaware_heir(node) == NULL;
+    }
+    return primary != NULL && primary->pulse_at != 0 &&
+           (primary->probe.keeps_data || !tells_settings(primary) ||
+            !node->config.settings.bus_extensions);
 }
 
 OrrMember *
