@@ -5,6 +5,8 @@
 # Shows: the replica moves a key again that a client has deleted at the target.
 #
 # Must hold: the move waits for that replica.
+#
+# With `coordination: raft` the result differs: the replica takes over while the DEL waits, and the target drops its copy.
 
 scenario: cache moves keys beside an async replica
 version: 1
