@@ -145,8 +145,6 @@ take_block(OrrLogLoader *self, size_t at, OrrBytes payload)
 static OrrStatus
 take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
 {
-    OrrLogRecovery *result = &self->result;
-
     switch (entry->type) {
     case FRAME_RECORD:
         return take_record(self, at, entry->payload);
@@ -169,7 +167,7 @@ take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
         return orr_replay_refuse(self, self->file, at, "an entry of a state file");
     }
     /* The checksum is right, so this is no damage. */
-    g_snprintf(result->refused, sizeof result->refused,
+    g_snprintf(self->result.refused, sizeof self->result.refused,
                "%s.%u is of a later release, with entries of type %u: start that release",
                kind_name(self->file->kind), self->file->generation, (unsigned)entry->type);
     return ORR_MALFORMED;

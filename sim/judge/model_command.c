@@ -371,7 +371,7 @@ run_bitop(ModelRun *run)
     first = copy_string(&run->operands[1], 0);
     whole = copy_string(&run->operands[2], first->len);
     for (size_t i = 0; i < first->len; i++) {
-        whole->str[i] ^= first->str[i];
+        whole->str[i] = (char)(whole->str[i] ^ first->str[i]);
     }
     if (whole->len > 0) {
         replace(run->operands, sim_model_text(orr_bytes(whole->str, whole->len)), 0);

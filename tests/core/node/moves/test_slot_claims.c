@@ -121,7 +121,7 @@ test_a_slot_does_not_go_to_and_fro(void)
     box_run(box, 10 * SECOND);
 
     T_EQ(box_owner(box, 0), 2);
-    T_EQ(seen_by(box, 2).version, 3);
+    T_EQ(seen_by(box, 2).version, 5); /* Two requests and two gifts take an epoch each. */
     box_free(box);
 }
 
