@@ -35,7 +35,7 @@ on_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     OrrSlotSet *called_off = &node->moves->called_off;
     uint32_t count = called_off->count;
 
-    orr_back_drop_doubtful_imports(node, claim, out);
+    orr_back_before_claim(node, claim, out);
     if (count == 0 || node->moves->reign == 0 ||
         !(orr_node_may_lose_data(node) ||
           orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id))) {

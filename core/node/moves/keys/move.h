@@ -94,9 +94,8 @@ typedef struct OrrOpenSlot {
     uint64_t number;  /* of the table in which it first stood so */
     bool inherited;   /* it is from a disk or a predecessor, and a replica may not know it */
     bool is_from_predecessor; /* It was open when this node became primary. */
-    bool has_stale_keys; /* A cache has got it from a disk or a predecessor, and not yet emptied
-                            it. */
-    bool has_lost_lease; /* This node has been without a lease while the slot was open. */
+    bool has_stale_keys;      /* A cache has inherited the slot, and not yet emptied it. */
+    bool has_lost_lease;      /* This node has been without a lease while the slot was open. */
     bool may_be_given; /* The predecessor, or this node before a restart, may have given it. */
     /* MIGRATING: a key may have gone, and the disk or a replica may still have it. */
     bool has_removal;
@@ -119,8 +118,7 @@ typedef struct OrrOpenSlot {
     OrrTime again_at;
     uint64_t rollback;  /* MIGRATING: the number of the request for the keys; or 0 */
     OrrTime abandon_at; /* MIGRATING: from then on a dead target is not waited for; or 0 */
-    /* MIGRATING: the version of a MOVE_TAKE that waits for the replicas until that time; or 0
-     */
+    /* MIGRATING: a MOVE_TAKE of this version waits for the replicas until then; or 0. */
     uint64_t taken_as;
     OrrTime taken_until;
     OrrTime closes_at; /* MIGRATING for a SETSLOT NODE alone: it is rolled back then; or 0 */
@@ -553,9 +551,7 @@ bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEf
 void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                          bool is_owned);
 void orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out);
-/* The claim is about to be applied. */
-void orr_back_drop_doubtful_imports(OrrNode *node, const OrrSlotsRecord *claim,
-                                    OrrEffects *out);
+void orr_back_before_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
 void orr_back_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_back_deadline(const OrrNode *node);
 

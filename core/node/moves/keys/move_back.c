@@ -232,7 +232,7 @@ orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out)
 /* The source may have closed the slot while the target seemed dead, and have served its keys
  * again. If a cache then gets the slot unasked, as an heir does, its copies may be stale. */
 void
-orr_back_drop_doubtful_imports(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
+orr_back_before_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
 {
     const GArray *slots = node->moves->open;
 
