@@ -94,8 +94,9 @@ orr_client_context(OrrNode *node, OrrClient *client, const OrrCommand *command,
         .wall_us = wall_us,
         .hash_slot_by = node->config.settings.hash_slot_by,
         /* A transaction writes on after its own CLIENT PAUSE. */
-        .primary = orr_node_may_write(node) && (node->now.mono_ns >= node->data.paused_until ||
-                                                (command->flags & ORR_COMMAND_WRITE) != 0),
+        .primary = orr_node_may_write(node) &&
+                   (node->now.mono_ns >= node->data.paused_until ||
+                    (command != NULL && (command->flags & ORR_COMMAND_WRITE) != 0)),
         .merges = node->era.kind->merges,
         .no_touch = client->no_touch,
         .importing = node->config.settings.import_mode,
