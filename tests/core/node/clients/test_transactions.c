@@ -514,7 +514,21 @@ test_a_write_after_a_pause_revives_no_hash(void)
     box_free(box);
 }
 
+static void
+test_a_transaction_of_reads_runs_while_writes_are_paused(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_ready(1, 0, &settings);
+
+    T_STR_EQ(box_command(box, 0, "set k v\r\nclient pause 5000 write"), "+OK\r\n+OK\r\n");
+
+    T_STR_EQ(box_command(box, 0, "multi\r\nget k\r\nexec"),
+             "+OK\r\n+QUEUED\r\n*1\r\n$1\r\nv\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_transaction_of_reads_runs_while_writes_are_paused),
     TEST(test_a_write_after_a_pause_revives_no_hash),
     TEST(test_names_and_spans_count_for_the_size),
     TEST(test_replicas_never_show_half_a_transaction),
