@@ -125,14 +125,16 @@ handed_to(const OrrNode *node, const OrrId *member)
 }
 
 /* The primary deletes the keys of a slot that was taken, and clients may then delete them at
- * the new owner. A member that lacks the primary's deletes would bring those keys back. */
+ * the new owner. A member that lacks the primary's deletes would bring those keys back, and so
+ * would a log that has failed. */
 static bool
 has_no_strays(OrrNode *node, OrrSlotRange range, OrrTime since_ns)
 {
     OrrLww *machine = node->lww.machine;
     const OrrKeyspace *store = orr_lww_store(machine);
-    bool has_none =
-        orr_lww_has_writes_until(machine, since_ns) && orr_lww_fetch_evicted(machine) == ORR_OK;
+    bool has_none = !node->data.disk_failed && !node->data.log_file.restarting &&
+                    orr_lww_has_writes_until(machine, since_ns) &&
+                    orr_lww_fetch_evicted(machine) == ORR_OK;
 
     for (uint32_t at = orr_keyspace_next_slot(store, range.first); has_none && at <= range.last;
          at = orr_keyspace_next_slot(store, at + 1)) {

@@ -97,7 +97,7 @@ typedef struct OrrOpenSlot {
     bool has_stale_keys;      /* A cache has inherited the slot, and not yet emptied it. */
     bool has_lost_lease;      /* This node has been without a lease while the slot was open. */
     bool may_be_given; /* The predecessor, or this node before a restart, may have given it. */
-    /* MIGRATING: a key may have gone, and the disk or a replica may still have it. */
+    /* A key of the slot may have gone, and the disk or a replica may still have it. */
     bool has_removal;
     uint64_t removed_at; /* the offset of that; 0: it has not been noted yet */
     bool effective;      /* replicas know it: the slot map says so */

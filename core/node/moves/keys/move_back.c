@@ -331,7 +331,7 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
                 g_ptr_array_unref(cells);
             }
         }
-    } else if (orr_in_is_clean(node, out) &&
+    } else if (orr_in_is_clean(node, out) && !open->has_removal &&
                propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT) &&
                orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number) &&
                orr_id_equal(&source->id, &asker)) {

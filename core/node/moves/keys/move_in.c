@@ -288,7 +288,9 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
     char absent[ORR_ID_HEX_SIZE + 1];
 
     if (!orr_node_leads(node) || node->moves->in->len >= ORR_TRANSFERS_MAX ||
-        orr_node_is_storing_copy(node) || node->now.mono_ns < node->data.paused_until ||
+        orr_node_is_storing_copy(node) ||
+        (node->data.disk_failed && !orr_node_may_lose_data(node)) ||
+        node->now.mono_ns < node->data.paused_until ||
         (open != NULL && !(open->checked && open->effective)) ||
         orr_map_holds(node, (OrrSlotRange){slot, slot}) ||
         orr_mates_find_absent(node, absent) || orr_back_reopen(node, peer, slot)) {
@@ -589,6 +591,8 @@ orr_in_on_abort(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
 
 /* Steps */
 
+/* A sync is not enough while the node replaces a failed log: the new log counts only with its
+ * snapshot. */
 static void
 tell_when_safe(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
 {
@@ -597,7 +601,8 @@ tell_when_safe(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     OrrMove move = {.number = arrival->number, .index = arrival->next, .slot = arrival->slot};
 
     if (sender != NULL && arrival->on_disk &&
-        (naive || orr_mates_have(node, ORR_MATES_ELECTABLE, arrival->offset))) {
+        (naive || (orr_move_is_synced(node, arrival->offset, out) &&
+                   orr_mates_have(node, ORR_MATES_ELECTABLE, arrival->offset)))) {
         move.verdict = ORR_MOVE_KEPT;
         arrival->told = true;
         arrival->again_at = node->now.mono_ns + ORR_MOVE_SILENCE;

@@ -270,7 +270,8 @@ orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrE
 }
 
 /* Removals. A writer is sent to the target for a key that the source lacks. If a failover or a
- * power cut brought that key back, it would count, and the target would drop the write. */
+ * power cut brought that key back, it would count, and the target would drop the write. After a
+ * rollback the same holds for a key that comes back at the target. */
 
 static void
 on_write(OrrNode *node, const OrrRecord *record)
@@ -301,7 +302,7 @@ orr_mates_follow_removals(OrrNode *node, OrrEffects *out)
     for (guint i = 0; i < slots->len; i++) {
         OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
 
-        if (open->state != ORR_OPEN_MIGRATING || !open->has_removal) {
+        if (!open->has_removal || (open->state != ORR_OPEN_MIGRATING && !open->returns_keys)) {
             continue;
         }
         if (open->removed_at == 0 && orr_replication_offset(node->replication) > 0) {

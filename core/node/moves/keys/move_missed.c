@@ -230,8 +230,9 @@ is_safe(const OrrNode *node, uint64_t offset)
     uint64_t until = MIN(offset, orr_copies_position(node));
 
     return until == 0 || !node->era.kind->streams ||
-           orr_node_is_safe(node, until,
-                            (OrrHolders){.disk = true, .all = ORR_MATES_ELECTABLE});
+           orr_node_is_safe(
+               node, until,
+               (OrrHolders){.disk = !orr_node_may_lose_data(node), .all = ORR_MATES_ELECTABLE});
 }
 
 /* With `appendfsync: no` nothing else may ever sync the log, so this also starts a sync. */
@@ -425,8 +426,7 @@ orr_missed_note_export(OrrNode *node, const GArray *slots)
 {
     OrrSlotSet set = {0};
 
-    if (!node->era.kind->streams ||
-        orr_mates_have(node, ORR_MATES_ELECTABLE, orr_copies_position(node))) {
+    if (is_safe(node, orr_copies_position(node))) {
         return;
     }
     for (guint i = 0; i < slots->len; i++) {

@@ -413,7 +413,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     open->peer = *peer;
     open->version = version;
     open->again_at = 0;
-    open->has_removal = true;
+    open->has_removal |= open->state == ORR_OPEN_MIGRATING;
     open->removed_at = 0;
     orr_open_changed(node, out);
     open->number = moves->number;
