@@ -78,7 +78,7 @@ orr_group_config_fault(const OrrGroupConfig *config)
     if (!is_timeout(config->election_timeout_ns) || !is_timeout(config->failure_timeout_ns)) {
         return "election_timeout_ns and failure_timeout_ns must be between 10 ms and an hour";
     }
-    return (unsigned)config->file_kind > ORR_FILE_SNAPSHOT
+    return (unsigned)config->file_kind >= ORR_FILE_KINDS
                ? "file_kind is no value of OrrFileKind"
                : NULL;
 }

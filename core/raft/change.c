@@ -176,12 +176,27 @@ is_ready(const OrrRaft *self, size_t place)
            (peer->health & RAFT_BLOCKED) == 0 && orr_raft_is_recent(self, peer->heard_ns);
 }
 
-/* Returns false if the voters stay, or if the change must wait. It waits for each new voter,
- * and for a working majority of C(new): without one the group could never leave C(old,new). */
+static bool
+awaits_new_voter(const OrrRaft *self)
+{
+    for (size_t i = 0; i < self->members.count; i++) {
+        const OrrRaftMember *member = &self->members.member[i];
+
+        if (member->part == ORR_RAFT_VOTER && member->disk == 0 && !is_ready(self, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns false if the voters stay, or if the change must wait. It waits for a working majority
+ * of C(new): without one the group could never leave C(old,new). While a new voter is not
+ * ready, the present ones stay, and only those that were wiped get their votes back. */
 static bool
 plan_joint(const OrrRaft *self, OrrRaftMembers *next)
 {
     uint64_t ready[ORR_RAFT_MEMBERS_MAX];
+    bool keeps_voters = awaits_new_voter(self);
     bool differs = false;
 
     *next = self->members;
@@ -191,12 +206,10 @@ plan_joint(const OrrRaft *self, OrrRaftMembers *next)
 
         ready[i] = is_ready(self, i);
         member->old_disk = member->disk;
-        if (member->part != ORR_RAFT_VOTER) {
+        if (keeps_voters ? member->disk == 0 : member->part != ORR_RAFT_VOTER) {
             member->disk = 0;
         } else if (ready[i]) {
             member->disk = self->peers[i].disk;
-        } else if (member->disk == 0) {
-            return false;
         }
         differs |= member->disk != member->old_disk;
     }

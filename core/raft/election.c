@@ -94,11 +94,28 @@ enter_term(OrrRaft *self, uint64_t term, uint64_t vote)
     self->hurry = false;
 }
 
+/* A majority gives no vote for an election timeout after the confirmed round (thesis 6.4.1). */
+OrrTime
+orr_raft_lease_start(const OrrRaft *self)
+{
+    if (self->role != ORR_RAFT_LEADER || self->applied < self->leading.first_index ||
+        self->leading.timeout_now_sent) {
+        return RAFT_LONG_AGO;
+    }
+    OrrTime round = (OrrTime)orr_raft_confirmed_round(self);
+
+    return round <= self->leading.lengthened_ns
+               ? RAFT_LONG_AGO
+               : orr_earlier(self->boot_ns + round, self->now_ns);
+}
+
 void
 orr_raft_become_follower(OrrRaft *self, uint64_t term)
 {
     bool was_leader = self->role == ORR_RAFT_LEADER;
 
+    /* The leader itself is a part of the majority on which its lease rests. */
+    self->leader_heard_ns = MAX(self->leader_heard_ns, orr_raft_lease_start(self));
     if (term != self->state.term) {
         enter_term(self, term, 0);
     }

@@ -104,12 +104,17 @@ void
 orr_raft_log_add(RaftLog *log, const RaftEntry *entry)
 {
     g_assert(entry->term >= orr_raft_log_term(log, log->last));
-    OrrWriter writer = {room_for(log, RAFT_ENTRY_HEAD + entry->content.size), 0};
+    OrrBytes content = entry->content;
+    /* An application may propose an earlier entry again, and the log may move in memory. */
+    size_t offset = (uintptr_t)content.data - (uintptr_t)log->bytes;
+    bool is_in_log = offset < log->bytes_room;
+    OrrWriter writer = {room_for(log, RAFT_ENTRY_HEAD + content.size), 0};
 
+    content.data = is_in_log ? log->bytes + offset : content.data;
     orr_put_u64(&writer, entry->term);
     orr_put_u8(&writer, (uint8_t)entry->type);
     orr_put_u32(&writer, (uint32_t)entry->content.size);
-    orr_put_bytes(&writer, entry->content);
+    orr_put_bytes(&writer, content);
     count_entry(log, entry->content.size);
 }
 

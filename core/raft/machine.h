@@ -75,7 +75,8 @@ typedef struct RaftPeer {
 typedef struct RaftLeader {
     uint64_t first_index; /* of the no-op of this term */
     OrrTime since_ns;
-    bool settled; /* the configuration calls for no step, until it or a disk changes */
+    OrrTime lengthened_ns; /* Rounds up to this one were sent under a shorter timeout. */
+    bool settled;          /* the configuration calls for no step, until it or a disk changes */
     bool commit_untold;
     bool reads_wait;
     uint64_t released_joint; /* the index given to orr_raft_end_joint() */
@@ -291,6 +292,8 @@ void orr_raft_note(const OrrRaft *self, const OrrId *other, const char *format, 
 
 /* election.c */
 void orr_raft_restart_election_timer(OrrRaft *self);
+/* Returns RAFT_LONG_AGO if the member has had no lease. */
+OrrTime orr_raft_lease_start(const OrrRaft *self);
 void orr_raft_become_follower(OrrRaft *self, uint64_t term);
 void orr_raft_become_candidate(OrrRaft *self, bool forced);
 /* True if the member ignores this request for a vote, because it believes in a leader. */

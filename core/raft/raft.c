@@ -96,6 +96,7 @@ orr_raft_set_timers(OrrRaft *raft, OrrTime election_timeout_ns, OrrTime heartbea
         return ORR_INVALID;
     }
     bool is_shorter = election_timeout_ns < raft->config.election_timeout_ns;
+    bool is_longer = election_timeout_ns > raft->config.election_timeout_ns;
 
     raft->config.election_timeout_ns = election_timeout_ns;
     raft->config.heartbeat_ns = heartbeat_ns;
@@ -104,6 +105,11 @@ orr_raft_set_timers(OrrRaft *raft, OrrTime election_timeout_ns, OrrTime heartbea
 
         orr_raft_restart_election_timer(raft);
         raft->election_ns = MIN(raft->election_ns, before_ns);
+    }
+    if (is_longer && raft->role == ORR_RAFT_LEADER) {
+        raft->leading.lengthened_ns = raft->now_ns - raft->boot_ns;
+    } else if (is_longer && orr_raft_knows_leader(raft) && raft->election_ns != ORR_NEVER) {
+        orr_raft_restart_election_timer(raft);
     }
     if (raft->tick_ns != ORR_NEVER) {
         raft->tick_ns = MIN(raft->tick_ns, raft->now_ns + heartbeat_ns);
@@ -564,19 +570,13 @@ reason_for_no_leader(const OrrRaft *self)
                                    : "a leader; this member does not vote";
 }
 
-/* A majority gives no vote for an election timeout after the confirmed round (thesis 6.4.1). */
 static OrrTime
 lease_of(const OrrRaft *self)
 {
-    if (self->role != ORR_RAFT_LEADER || self->applied < self->leading.first_index ||
-        self->leading.timeout_now_sent) {
-        return INT64_MIN;
-    }
-    uint64_t round = orr_raft_confirmed_round(self);
+    OrrTime start_ns = orr_raft_lease_start(self);
 
-    return round == 0 ? INT64_MIN
-                      : orr_earlier(self->boot_ns + (OrrTime)round, self->now_ns) +
-                            self->config.election_timeout_ns / 8 * 7;
+    return start_ns == RAFT_LONG_AGO ? INT64_MIN
+                                     : start_ns + self->config.election_timeout_ns / 8 * 7;
 }
 
 OrrRaftStatus

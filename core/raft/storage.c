@@ -146,17 +146,18 @@ write_mark(OrrRaft *self, uint64_t op)
 }
 
 /* A file takes no write after a failed one. The member removes a new file at once, because the
- * disk may be full, and the next attempt takes its generation. It keeps one with a stored first
- * block, which may hold the permission of a first start. */
+ * disk may be full, and the next attempt takes its generation. It keeps its very first file if
+ * the first block is stored, which may hold the permission of a first start. */
 static void
 on_write_failed(OrrRaft *self)
 {
     RaftStorage *storage = &self->storage;
+    bool has_older_file = storage->stored.promises > 0 || self->state.read_from != 0;
 
     if (!storage->failed) {
         orr_raft_note(self, NULL, "a write failed");
     }
-    if (storage->file.sequence == 1 && !storage->marking) {
+    if (storage->file.sequence == 1 && (!storage->marking || has_older_file)) {
         remove_file(self, storage->file.generation--);
         storage->file.sequence = 0;
     }

@@ -87,11 +87,13 @@ typedef struct OrrRaftConfig {
     /* Limits in bytes, from 1 to 256 MiB; each comment ends with the default. An entry takes 13
      * bytes more than its content. A member stops when it has reached a limit, so the last
      * entry or batch may exceed it. */
-    size_t batch_size;       /* of entries or snapshot in a message; at most 1 MiB; 64 KiB */
-    size_t window_size;      /* sent to a member and not yet acknowledged; 1 MiB */
-    size_t pending_size_max; /* proposed and not yet committed; 4 MiB */
-    size_t log_size_max;     /* committed since the last snapshot; 64 MiB */
-    OrrFileKind file_kind;   /* the machine owns all files of this kind; ORR_FILE_LOG */
+    size_t batch_size;  /* of entries or snapshot in a message; at most 1 MiB; 64 KiB */
+    size_t window_size; /* sent to a member and not yet acknowledged; 1 MiB */
+    /* This much may be proposed and not yet committed; 4 MiB. Lower it only when all is
+     * committed: a follower refuses a tail far beyond the sum of this limit and the next. */
+    size_t pending_size_max;
+    size_t log_size_max;   /* committed since the last snapshot; 64 MiB */
+    OrrFileKind file_kind; /* the machine owns all files of this kind; ORR_FILE_LOG */
     OrrRaftDiscard discard;
     /* A write takes two syncs: one for its bytes, and one for a mark that tells later damage
      * from a torn write. With `one_sync` only the first mark of a file is synced. If a power
@@ -234,8 +236,9 @@ ORR_API void orr_raft_fetch(OrrRaft *raft, const OrrId *peer, const OrrAddress *
  * follows. A host that calls it must not rely on OrrRaftStatus.lease_ns. */
 ORR_API void orr_raft_hurry(OrrRaft *raft, OrrTime at_ns);
 
-/* Changes these two values of the configuration, and shortens running timers to them. Until
- * all members have the same, OrrRaftStatus.lease_ns means nothing.
+/* Changes these two values of the configuration, and adapts running timers to them.
+ * OrrRaftStatus.lease_ns means nothing while the leader has a longer timeout than a voter, and
+ * for one timeout after that. So raise it at the leader last, and lower it there first.
  *
  * ORR_OK
  * ORR_INVALID  orr_raft_config_fault() would refuse them

@@ -364,7 +364,61 @@ test_a_slow_voter_succeeds_if_no_other_can(void)
     story_end(rig);
 }
 
+static void
+lengthen_timeouts(Rig *rig)
+{
+    for (size_t i = rig->count; i-- > 0;) {
+        T_EQ(orr_raft_set_timers(rig->members[i].raft, 10 * TIMEOUT_NS, HEARTBEAT_NS), ORR_OK);
+    }
+}
+
+static void
+test_a_longer_timeout_revives_no_lease(void)
+{
+    Rig *rig = story_of(3, 3);
+
+    rig_run(rig, TIMEOUT_NS);
+    rig_isolate(rig, S1, true);
+    rig_run(rig, TIMEOUT_NS / 2);
+    OrrTime lease_ns = rig_status(rig, S1).lease_ns;
+
+    lengthen_timeouts(rig);
+
+    T_TRUE(rig_status(rig, S1).lease_ns <= lease_ns);
+    rig_run(rig, 5 * TIMEOUT_NS);
+    T_ROLE(rig, S2, "follower");
+    T_ROLE(rig, S3, "follower");
+    rig_isolate(rig, S1, false);
+    rig_run(rig, 2 * HEARTBEAT_NS);
+    T_TRUE(rig_status(rig, S1).lease_ns > rig_clock(rig, S1).mono_ns + 8 * TIMEOUT_NS);
+    story_end(rig);
+}
+
+static void
+test_a_deposed_leader_gives_no_vote_during_its_lease(void)
+{
+    Rig *rig = story_of(3, 3);
+
+    rig_run(rig, 3 * TIMEOUT_NS);
+    rig_isolate(rig, S3, true);
+    RaftMessage message = story_message(rig, S3, S1, RAFT_APPEND_REPLY);
+
+    message.flags = RAFT_DENIED;
+    message.term++;
+    story_tell(rig, S1, &message);
+    T_ROLE(rig, S1, "follower");
+
+    message = story_message(rig, S3, S1, RAFT_VOTE);
+    message.term += 2;
+    story_tell(rig, S1, &message);
+
+    T_EQ(rig->members[S1].raft->state.vote, 0);
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_longer_timeout_revives_no_lease),
+    TEST(test_a_deposed_leader_gives_no_vote_during_its_lease),
     TEST(test_a_slow_voter_succeeds_if_no_other_can),
     TEST(test_a_single_member_needs_only_its_disk),
     TEST(test_a_failed_leader_is_replaced),

@@ -399,7 +399,51 @@ test_a_fetch_keeps_to_one_snapshot(void)
     }
 }
 
+static void
+test_a_failed_mark_needs_no_room_for_a_third_copy(void)
+{
+    Rig *rig = story_of(1, 1);
+    RigDisk *disk = &rig->members[S1].disk;
+
+    rig->padding = 100000;
+    disk->room = 250000;
+    story_propose(rig, S1, 1, 8);
+    T_EQ(rig_compact(rig, S1), ORR_OK);
+    story_propose(rig, S1, 1, 8);
+    T_EQ(rig_compact(rig, S1), ORR_OK);
+    rig_time(rig, S1);
+    disk->full = true; /* The block is written, and its mark fails. */
+    rig_settle(rig);
+    T_TRUE(rig_status(rig, S1).disk_failed);
+
+    disk->full = false;
+    rig_run(rig, 5 * TIMEOUT_NS);
+
+    T_TRUE(!rig_status(rig, S1).disk_failed);
+    story_end(rig);
+}
+
+static void
+test_an_entry_may_repeat_the_bytes_of_an_earlier_one(void)
+{
+    RaftLog log;
+
+    orr_raft_log_init(&log);
+    orr_raft_log_add(&log, &(RaftEntry){1, RAFT_ENTRY_COMMAND, orr_bytes_of_string("job")});
+    for (int i = 0; i < 10000; i++) {
+        RaftEntry last = orr_raft_log_entry(&log, log.last);
+
+        orr_raft_log_add(&log, &last);
+    }
+
+    T_TRUE(orr_bytes_equal(orr_raft_log_entry(&log, log.last).content,
+                           orr_bytes_of_string("job")));
+    orr_raft_log_clear(&log);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_failed_mark_needs_no_room_for_a_third_copy),
+    TEST(test_an_entry_may_repeat_the_bytes_of_an_earlier_one),
     TEST(test_a_fetch_keeps_to_one_snapshot),
     TEST(test_a_snapshot_may_be_larger_than_the_log),
     TEST(test_reordering_does_not_multiply_a_snapshot),

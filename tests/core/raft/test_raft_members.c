@@ -578,7 +578,26 @@ test_a_learner_stands_when_no_voter_can_win(void)
     story_end(rig);
 }
 
+static void
+test_a_wiped_voter_returns_while_a_new_one_is_missing(void)
+{
+    Rig *rig = story_of(4, 3);
+
+    rig_kill(rig, S4);
+    T_EQ(rig_set_members(rig, S1, "vvvv"), ORR_OK);
+    rig_kill(rig, S2);
+    rig_wipe(rig, S2);
+    T_EQ(rig_start(rig, S2), ORR_OK);
+
+    rig_run(rig, 5 * TIMEOUT_NS);
+
+    T_TRUE(rig_status(rig, S2).voter);
+    T_STR_EQ(shape(rig, S1), "vvvl");
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_wiped_voter_returns_while_a_new_one_is_missing),
     TEST(test_founding_waits_for_all_founders),
     TEST(test_founders_need_the_same_list),
     TEST(test_founding_survives_a_crash_at_each_message),
