@@ -56,6 +56,7 @@ orr_router_new(const OrrRouterConfig *config)
     self->refreshed_ns = -config->refresh_min_ns;
     self->nodes = g_ptr_array_new();
     self->primaries = g_array_new(FALSE, FALSE, sizeof(uint16_t));
+    self->replicas = g_array_new(FALSE, FALSE, sizeof(OrrAddress));
     self->requests = g_ptr_array_new();
     self->groups = g_ptr_array_new();
     self->free_groups = g_ptr_array_new();
@@ -103,6 +104,7 @@ orr_router_free(OrrRouter *router)
     g_ptr_array_free(router->heap, TRUE);
     g_ptr_array_free(router->fresh, TRUE);
     g_array_free(router->primaries, TRUE);
+    g_array_free(router->replicas, TRUE);
     g_array_free(router->by_slot, TRUE);
     g_free(router->effects);
     g_byte_array_free(router->arena, TRUE);
@@ -372,9 +374,9 @@ add_request(OrrRouter *self, const OrrRouterCommand *command, Group *before)
         command->slot != NULL
             ? *command->slot % ORR_SLOT_COUNT
             : orr_router_slot_of(command->args, command->arg_count, self->config.hash_slot_by);
-    Group *group = before != NULL && slot == NO_SLOT && orr_router_follows(command->args)
-                       ? before
-                       : group_of(self, slot, command->by_replica && self->reader != NULL);
+    bool follows = before != NULL && slot == NO_SLOT && orr_router_follows(command->args);
+    Group *group =
+        follows ? before : group_of(self, slot, command->by_replica && self->reader != NULL);
     Request *request = orr_router_request_take(self);
 
     if (command->to != NULL) {
@@ -382,6 +384,7 @@ add_request(OrrRouter *self, const OrrRouterCommand *command, Group *before)
         group->chosen = group->target;
     }
     request->id = command->id;
+    request->follows = follows;
     request->group = group;
     write_command(&request->wire, command);
     g_queue_push_tail_link(&self->by_age, &request->by_age);

@@ -140,6 +140,13 @@ orr_router_pump(OrrRouter *self, Node *node)
  * ------------------------------------------------------------------------
  */
 
+/* True if the command before a WAIT will be sent again. */
+static bool
+follows_unfinished(const Request *request)
+{
+    return request->follows && request->in_group.prev != NULL;
+}
+
 static void
 lose_request(OrrRouter *self, Request *request)
 {
@@ -150,7 +157,9 @@ lose_request(OrrRouter *self, Request *request)
     request->refused = false;
     group->sent--;
     request->state = REQUEST_REFUSED;
-    if (self->config.retry_unanswered && request->attempts < self->config.attempts_max) {
+    /* On a new connection a WAIT would not wait for the writes of the old one. */
+    if (self->config.retry_unanswered && request->attempts < self->config.attempts_max &&
+        (!request->follows || follows_unfinished(request))) {
         if (group->verdict == VERDICT_NONE) {
             group->target = NULL;
             group->asking = false;
@@ -372,9 +381,12 @@ on_answer(OrrRouter *self, Node *node, Request *request, OrrBytes reply)
         on_refusal(self, node, request, refusal, reply);
         return;
     }
-    request->state = REQUEST_REFUSED; /* no longer in flight: it ends here */
+    request->state = REQUEST_REFUSED; /* It is no longer in flight. */
+    request->refused = false;
     group->sent--;
-    orr_router_finish(self, request, ORR_ROUTED_ANSWERED, reply);
+    if (!follows_unfinished(request)) {
+        orr_router_finish(self, request, ORR_ROUTED_ANSWERED, reply);
+    }
     orr_router_settle(self, group);
 }
 

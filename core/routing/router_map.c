@@ -6,6 +6,8 @@
 #include <xxhash.h>
 
 #define TABLE_FIRST 16u
+#define FAILURES_PER_REPLICA 4u
+#define REPLICAS_MAX 8u
 #define RUN_BLOCK 64u /* slots compared at once */
 
 /* --- nodes by address
@@ -278,6 +280,13 @@ orr_router_refresh_failed(OrrRouter *self)
 {
     OrrTime pause = MAX(self->config.refresh_min_ns, self->config.backoff_first_ns);
 
+    /* All primaries and seeds may be gone, so the replicas get their turns. */
+    if (++self->refresh_failures % FAILURES_PER_REPLICA == 0 && self->replicas->len > 0) {
+        guint turn = self->refresh_failures / FAILURES_PER_REPLICA % self->replicas->len;
+
+        self->refresh_hint =
+            orr_router_node_get(self, &g_array_index(self->replicas, OrrAddress, turn));
+    }
     self->refresh_node = NULL;
     self->refresh_ns =
         after(self->now_ns, orr_rng_between(&self->rng, pause, after(pause, pause / 2)));
@@ -318,6 +327,21 @@ fill(uint16_t *fresh, size_t first, size_t last, uint16_t node)
     }
 }
 
+/* The replicas of the newest maps push out the others. */
+static void
+note_replica(OrrRouter *self, const OrrAddress *address)
+{
+    for (guint i = 0; i < self->replicas->len; i++) {
+        if (same_place(address, &g_array_index(self->replicas, OrrAddress, i))) {
+            return;
+        }
+    }
+    if (self->replicas->len == REPLICAS_MAX) {
+        g_array_remove_index(self->replicas, 0);
+    }
+    g_array_append_val(self->replicas, *address);
+}
+
 /* A range: [first, last, primary, replica, ...]. */
 static bool
 read_range(OrrRouter *self, const Node *from, OrrBytes *rest, uint16_t *fresh)
@@ -346,6 +370,9 @@ read_range(OrrRouter *self, const Node *from, OrrBytes *rest, uint16_t *fresh)
 
         if (!read_place(from, rest, &replica, &named)) {
             return false;
+        }
+        if (named) {
+            note_replica(self, &replica);
         }
         if (i == drawn && named && self->reader != NULL) {
             reader = orr_router_node_get(self, &replica);
@@ -454,6 +481,7 @@ orr_router_topology_answered(OrrRouter *self, Node *node, OrrBytes reply)
         return;
     }
     self->refresh_node = NULL;
+    self->refresh_failures = 0;
     self->counters.topology_reads++;
     plan_reading(self);
     if (!known) {

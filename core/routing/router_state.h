@@ -54,6 +54,7 @@ typedef struct Request {
     bool may_ask;    /* A node has answered this command with ASK. */
     bool asking_due; /* the answer to an ASKING comes before its own */
     bool unanswered; /* some attempt was sent and never answered */
+    bool follows;    /* Its answer is about the command before it, on the same connection. */
     bool refused;    /* `refusal` is what came last */
     Buffer wire;     /* the command as it is sent */
     Buffer refusal;
@@ -174,7 +175,9 @@ struct OrrRouter {
     bool begun; /* something was submitted */
     Node *refresh_node;
     Node *refresh_hint;
-    OrrTime refresh_ns; /* when the next one begins */
+    GArray *replicas;          /* OrrAddress: some that the last maps have named */
+    uint32_t refresh_failures; /* since a map was last read */
+    OrrTime refresh_ns;        /* when the next one begins */
     OrrTime refreshed_ns;
 
     Effect *effects;

@@ -37,7 +37,9 @@
  * until it answers in time. A request to a slow node fails when its answer is late; a request
  * to another node fails after four times that time. After a failure, a slow node gets no
  * requests for fifty times as long as the request took, so a caller loses at most a fiftieth
- * of its time. This is made for caches, where the caller can get the data elsewhere.
+ * of its time. This is made for caches, where the caller can get the data elsewhere. Requests
+ * fail in the order of their submission, so one that was submitted before the first answer can
+ * hold up later ones for `request_ns`.
  *
  * The caller passes the time with each call, and `seed` determines all random decisions.
  * Memory: a router allocates nothing once its buffers have grown. Threads: one at a time.
@@ -109,7 +111,7 @@ typedef struct OrrRouterCommand {
 
 /* Submits a pipeline of commands, which are copied. Exactly one DONE effect follows for each.
  * Commands without a key go to a random known primary; WAIT goes to the node of the command
- * before it, on the same connection.
+ * before it, on the same connection. It is sent again only together with that command.
  *
  * ORR_OK
  * ORR_FULL     there is no room for all of them; none was accepted

@@ -341,7 +341,67 @@ test_zero_bytes_do_not_end_a_name(void)
     rig_free(&rig);
 }
 
+static void
+test_a_wait_follows_its_write_to_the_new_owner(void)
+{
+    Rig rig = rig_new();
+
+    submit(&rig, 1, "SET b v|WAIT 1 100");
+    WANTS(&rig, "send 0 [SET b v] [WAIT 1 100]\n");
+
+    hear(&rig, 0, "-MOVED 3300 10.0.0.2:7000\r\n:1\r\n");
+
+    T_TRUE(strstr(wants(&rig), "[SET b v] [WAIT 1 100]\n") != NULL);
+    T_EQ(orr_router_held(rig.router), 2);
+    rig_free(&rig);
+}
+
+static void
+test_a_wait_is_not_sent_again_alone(void)
+{
+    OrrAddress seed;
+    OrrRouterConfig config = config_of_rig(&seed);
+
+    config.retry_unanswered = true;
+    Rig rig = rig_connected(&config);
+    submit(&rig, 1, "SET b v|WAIT 1 100");
+    hear(&rig, 0, "+OK\r\n");
+
+    link_of(&rig, 0, false);
+
+    T_TRUE(strstr(wants(&rig), "2 lost maybe\n") != NULL);
+    rig_free(&rig);
+}
+
+static void
+test_a_replica_is_asked_when_all_primaries_are_gone(void)
+{
+    Rig rig = rig_new();
+    OrrRouterEffect effect;
+    bool is_asked = false;
+
+    link_of(&rig, 0, false);
+    link_of(&rig, 1, false);
+    submit(&rig, 1, "GET a");
+    for (int i = 0; i < 5000 && !is_asked; i++) {
+        pass(&rig, MS);
+        while (orr_router_next(rig.router, &effect) == ORR_OK) {
+            if (effect.type == ORR_ROUTER_CONNECT) {
+                OrrAddress replica = orr_address_v4(10, 0, 0, 3, 7000, 0);
+
+                is_asked |= memcmp(effect.address.ip, replica.ip, sizeof replica.ip) == 0;
+                link_of(&rig, effect.node, false);
+            }
+        }
+    }
+    T_TRUE(is_asked);
+    rig_free(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_wait_follows_its_write_to_the_new_owner),
+    TEST(test_a_wait_is_not_sent_again_alone),
+    TEST(test_a_replica_is_asked_when_all_primaries_are_gone),
     TEST(test_zero_bytes_do_not_end_a_name),
     TEST(test_nonsense_ends_the_connection),
     TEST(test_pauses_double_and_differ),
