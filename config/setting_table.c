@@ -339,8 +339,8 @@ const ConfigSetting config_setting_table[] = {
             "exceeds this gets an error and is closed. At most 3 GiB count"},
     {SIZE("inputs-max", "maxmemory-clients", inputs_max, 0, 1024 * TB), .group = "Clients",
      .doc = "Maximum bytes of waiting requests of all clients together, and likewise of "
-            "waiting answers; 0: no limit. Above this the client with the most is closed, "
-            "unless it has sent CLIENT NO-EVICT"},
+            "waiting answers; 0: no limit. Above this the client with the most is closed; "
+            "CLIENT NO-EVICT exempts its requests"},
     {SIZE("bulk-max", "proto-max-bulk-len", bulk_max, 1024, 512 * MB), .group = "Clients",
      .doc = "Maximum size of one argument of a request; a longer one is a protocol error"},
     {WORD("enable-debug-command", "enable-debug-command", debug_words, debug_command),

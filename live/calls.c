@@ -138,8 +138,8 @@ connect_to(Call *call, const OrrAddress *address)
     static const LiveStreamHandlers handlers = {on_connected, on_bytes, on_sent, on_closed};
     const LiveCalls *calls = call->calls;
 
-    call->stream =
-        live_stream_connect(calls->loop, address, call->port, TIMEOUT_MS, &handlers, call);
+    call->stream = live_stream_connect(calls->loop, NULL, address, call->port, TIMEOUT_MS,
+                                       &handlers, call);
     if (calls->tls != NULL) {
         live_stream_secure(call->stream, live_tls_session_new(calls->tls, LIVE_TLS_TO_PEER));
     }

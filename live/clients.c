@@ -13,8 +13,10 @@ typedef struct Client {
     bool watched;   /* it is in clients->watched */
     bool ended;     /* it was told that nothing more comes */
     LiveClientClass class;
-    OrrTime soft_since;  /* over the soft limit of its class; 0: it is not */
-    OrrTime going_since; /* it is to close the connection, or we do; 0: it is not */
+    int64_t push_surplus; /* Since its queue was empty, pushes had this many bytes more than
+                             replies. */
+    OrrTime soft_since;   /* over the soft limit of its class; 0: it is not */
+    OrrTime going_since;  /* it is to close the connection, or we do; 0: it is not */
 } Client;
 
 /* One port, on all addresses of `bind`. */
@@ -92,7 +94,20 @@ cut_off(Client *client, const char *limit)
     live_log(LIVE_LOG_WARNING,
              "client %s port %u is closed: it has not taken %zu bytes of replies (%s)", ip,
              remote.port, client->counted, limit);
+    client->clients->waiting -= client->counted;
+    client->counted = 0;
+    client->going_since = live_loop_mono_ns();
     live_stream_break(client->stream, ENOBUFS);
+}
+
+static void
+keep_larger(gpointer key, gpointer value, gpointer user)
+{
+    Client *client = value;
+    Client **largest = user;
+
+    (void)key;
+    *largest = client->counted > (*largest)->counted ? client : *largest;
 }
 
 /* True: too much waits for it, and it is being closed. */
@@ -107,12 +122,29 @@ is_cut_off(Client *client)
         cut_off(client, "client-output-buffer-limit");
         return true;
     }
-    if (clients->waiting_max > 0 && clients->waiting > clients->waiting_max &&
-        client->counted > LIVE_CLIENT_PAUSE) {
-        cut_off(client, "maxmemory-clients");
-        return true;
+    while (clients->waiting_max > 0 && clients->waiting > clients->waiting_max &&
+           client->counted > LIVE_CLIENT_PAUSE) {
+        Client *largest = client;
+
+        g_hash_table_foreach(clients->by_id, keep_larger, &largest);
+        cut_off(largest, "maxmemory-clients");
     }
-    return false;
+    return client->going_since != 0;
+}
+
+/* A client is of the class `pubsub` while most of what waits for it was pushed. */
+static void
+write_to(Client *client, OrrBytes bytes, bool is_push)
+{
+    int64_t before = live_stream_pending(client->stream) > 0 ? client->push_surplus : 0;
+
+    client->push_surplus = before + (is_push ? (int64_t)bytes.size : -(int64_t)bytes.size);
+    client->class = client->push_surplus > 0 ? LIVE_CLASS_PUBSUB : LIVE_CLASS_NORMAL;
+    live_stream_write(client->stream, bytes);
+    if (client->counted > 0 ||
+        live_stream_pending(client->stream) > client->clients->uncounted_max) {
+        count_waiting(client);
+    }
 }
 
 /* Once it has all replies it sees their end, and closes the connection itself. */
@@ -312,11 +344,7 @@ live_clients_reply(LiveClients *clients, uint64_t id, OrrBytes bytes, bool close
         return;
     }
     if (bytes.size > 0) {
-        live_stream_write(client->stream, bytes);
-        if (client->counted > 0 ||
-            live_stream_pending(client->stream) > clients->uncounted_max) {
-            count_waiting(client);
-        }
+        write_to(client, bytes, false);
     }
     if (is_cut_off(client)) {
         return;
@@ -356,11 +384,7 @@ live_clients_push(LiveClients *clients, uint64_t id, OrrBytes bytes)
     if (client == NULL || client->going_since != 0) {
         return;
     }
-    client->class = LIVE_CLASS_PUBSUB;
-    live_stream_write(client->stream, bytes);
-    if (client->counted > 0 || live_stream_pending(client->stream) > clients->uncounted_max) {
-        count_waiting(client);
-    }
+    write_to(client, bytes, true);
     (void)is_cut_off(client);
 }
 

@@ -5,7 +5,7 @@
  * it takes replies. The node closes it when they are too many (client-query-buffer-limit). Here
  * it is cut off when the replies that wait for it are over a limit of its class
  * (client-output-buffer-limit), or those of all clients over maxmemory-clients. It is of class
- * `pubsub` once a message was pushed to it. Each has a number that is never used again; the
+ * `pubsub` while most of that was pushed. Each has a number that is never used again; the
  * handlers tell of its birth, bytes and death.
  */
 #ifndef LIVE_CLIENTS_H

@@ -194,7 +194,8 @@ tls_is_as_before(const LiveTlsOptions *a, const LiveTlsOptions *b)
            g_strcmp0(a->key_file, b->key_file) == 0 &&
            g_strcmp0(a->client_cert_file, b->client_cert_file) == 0 &&
            g_strcmp0(a->client_key_file, b->client_key_file) == 0 &&
-           g_strcmp0(a->ca_file, b->ca_file) == 0 && a->clients == b->clients;
+           g_strcmp0(a->ca_file, b->ca_file) == 0 && a->clients == b->clients &&
+           (a->port != 0 || b->port == 0);
 }
 
 /* Certificates are read anew by SIGHUP, and when other files are named. */

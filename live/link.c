@@ -39,6 +39,7 @@ struct Peer {
 struct LiveLink {
     LiveLoop *loop;
     OrrAddress self;
+    OrrAddress bind;
     LiveLinkHandlers handlers;
     void *user;
     LiveDatagram *datagram;
@@ -430,8 +431,10 @@ call(LiveLink *link, Peer *peer)
 
     memcpy(hello, hello_magic(link), MAGIC_SIZE);
     pipe->peer = peer;
-    pipe->stream = live_stream_connect(link->loop, &peer->address, peer->address.bus_port,
-                                       LIVE_LINK_TIMEOUT_MS, &PIPE_HANDLERS, pipe);
+    /* The peer names this node by the source address, which must be that of its datagrams. */
+    pipe->stream =
+        live_stream_connect(link->loop, &link->bind, &peer->address, peer->address.bus_port,
+                            LIVE_LINK_TIMEOUT_MS, &PIPE_HANDLERS, pipe);
     if (link->tls != NULL) {
         live_stream_secure(pipe->stream, live_tls_session_new(link->tls, LIVE_TLS_TO_PEER));
     }
@@ -547,6 +550,7 @@ live_link_new(LiveLoop *loop, const OrrAddress *self, const OrrAddress *bind,
 
     link->loop = loop;
     link->self = *self;
+    link->bind = *bind;
     link->handlers = *handlers;
     link->user = user;
     link->peers = g_hash_table_new_full(hash_address, equal_addresses, NULL, g_free);

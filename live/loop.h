@@ -80,10 +80,11 @@ void live_listener_close(LiveListener *listener);
  * were silent for so many seconds; 0: never. */
 void live_listener_keepalive(LiveListener *listener, unsigned seconds);
 /* Begins to connect; connected() or closed() follows. Unanswered bytes, and an unanswered
- * attempt, give up after `timeout_ms`. */
-LiveStream *live_stream_connect(LiveLoop *loop, const OrrAddress *address, uint16_t port,
-                                unsigned timeout_ms, const LiveStreamHandlers *handlers,
-                                void *user);
+ * attempt, give up after `timeout_ms`. The connection comes from the IP address `from`, unless
+ * that is NULL. */
+LiveStream *live_stream_connect(LiveLoop *loop, const OrrAddress *from,
+                                const OrrAddress *address, uint16_t port, unsigned timeout_ms,
+                                const LiveStreamHandlers *handlers, void *user);
 /* TLS from here on, by a session that is the stream's then: of an accepted stream before it is
  * started, of a called one at once. connected() comes when both ends know each other; a
  * handshake that takes too long, or is one too many, ends the stream with ETIMEDOUT. */

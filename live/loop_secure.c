@@ -8,6 +8,8 @@
 #include "log.h"
 #include "loop_private.h"
 
+/* Clients that connect together, as after a restart, get at least this long. */
+#define CROWDED_HANDSHAKE ORR_NS_PER_S
 #define TELL_PAUSE (30 * ORR_NS_PER_S)
 
 /* Handshakes: in the order they began, so that the first is the one that ends first. */
@@ -42,10 +44,15 @@ begin_handshake(LiveStream *stream)
     if (loop->handshake_timer == NULL) {
         loop->handshake_timer = live_timer_new(loop, on_sweep, loop);
     }
-    if (loop->handshakes.length >= LIVE_HANDSHAKES_MAX) {
-        live_stream_break(g_queue_peek_head(&loop->handshakes), ETIMEDOUT);
-    }
     stream->handshake_until = live_loop_mono_ns() + (OrrTime)LIVE_HANDSHAKE_MS * ORR_NS_PER_MS;
+    while (loop->handshakes.length >= LIVE_HANDSHAKES_MAX) {
+        LiveStream *first = g_queue_peek_head(&loop->handshakes);
+
+        if (stream->handshake_until - first->handshake_until < CROWDED_HANDSHAKE) {
+            break;
+        }
+        live_stream_break(first, ETIMEDOUT);
+    }
     g_queue_push_tail_link(&loop->handshakes, &stream->handshake_link);
     if (loop->handshakes.length == 1) {
         plan_sweep(loop);

@@ -431,8 +431,9 @@ on_connected(uv_connect_t *request, int status)
 }
 
 LiveStream *
-live_stream_connect(LiveLoop *loop, const OrrAddress *address, uint16_t port,
-                    unsigned timeout_ms, const LiveStreamHandlers *handlers, void *user)
+live_stream_connect(LiveLoop *loop, const OrrAddress *from, const OrrAddress *address,
+                    uint16_t port, unsigned timeout_ms, const LiveStreamHandlers *handlers,
+                    void *user)
 {
     LiveStream *stream = stream_new(loop);
     LiveSocketAddress to;
@@ -442,6 +443,14 @@ live_stream_connect(LiveLoop *loop, const OrrAddress *address, uint16_t port,
     stream->user = user;
     stream->connecting = stream->calling = true;
     (void)live_socket_address(address, port, &to);
+    if (from != NULL) {
+        LiveSocketAddress source;
+
+        (void)live_socket_address(from, 0, &source);
+        if (source.any.sa_family == to.any.sa_family) {
+            (void)uv_tcp_bind(&stream->uv, &source.any, 0); /* Or the system chooses. */
+        }
+    }
     (void)uv_tcp_nodelay(&stream->uv, 1);
     status = uv_tcp_connect(&stream->connect, &stream->uv, &to.any, on_connected);
     if (status < 0) {

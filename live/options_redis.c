@@ -27,7 +27,7 @@ static const struct {
     {"user", "there is one user, whose password is `requirepass`"},
     {"aclfile", "there is one user, whose password is `requirepass`"},
     {"acl-pubsub-default", "there is one user, whose password is `requirepass`"},
-    {"bind-source-addr", "the system chooses the address that connections come from"},
+    {"bind-source-addr", "connections of the bus come from the first address of `bind`"},
     {"socket-mark-id", "connections are not marked"},
     {"tls-protocols", "TLS 1.2 and 1.3 are spoken"},
     {"tls-ciphers", "the ciphers are those that OpenSSL is set to"},

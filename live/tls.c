@@ -118,6 +118,14 @@ load_files(SSL_CTX *context, LiveTlsRole role, const LiveTlsOptions *options, ch
     bool own = role == LIVE_TLS_TO_PEER && options->client_cert_file != NULL;
     const char *cert = own ? options->client_cert_file : options->cert_file;
 
+    /* A reload can remove the files while `tls-cluster` stays until the next start. */
+    if (cert == NULL || options->key_file == NULL ||
+        (role != LIVE_TLS_OF_CLIENT && options->ca_file == NULL)) {
+        *why =
+            g_strdup("this node runs with tls-cluster, and needs tls-cert-file, tls-key-file "
+                     "and tls-ca-cert-file until it restarts");
+        return false;
+    }
     if (SSL_CTX_use_certificate_chain_file(context, cert) != 1) {
         return fail(why, own ? "tls-client-cert-file" : "tls-cert-file", cert);
     }
@@ -169,6 +177,8 @@ context_new(const LiveTlsOptions *options, LiveTlsRole role, char **why)
         SSL_CTX_free(context);
         return NULL;
     }
+    ERR_clear_error(); /* The next read of any connection would take such an error for its own.
+                        */
     return context;
 }
 

@@ -183,7 +183,7 @@ check host names, set _announce-hostname_ on each node and _preferred-endpoint-t
 _maxclients_ limits connections; the node raises its limit of open files for them, and lowers
 _maxclients_ if it cannot. _timeout_ closes clients that send no
 requests, except subscribers and clients that wait for an answer or have not read all of one. _tcp-keepalive_ detects dead hosts. A TLS handshake may take ten
-seconds, and 512 may run at once.
+seconds, or one second while more than 512 run.
 
 A client may send a long pipeline before it reads the answers. While more than 1 MiB of answers wait for a client, the node
 keeps the client's further requests, and runs them when the client takes answers or disconnects. After a disconnect it
@@ -194,8 +194,8 @@ that waits. Above a limit a client gets an error after its answers and is discon
 
 - _client-query-buffer-limit_ (_input-max_), 1 GiB: requests of one client
 - _maxmemory-clients_ (_inputs-max_), 4 GiB: requests of all clients together, and likewise answers. The client with the most is
-  disconnected, unless it has sent *CLIENT NO-EVICT*
-- _client-output-buffer-limit_: answers for one client, by its class
+  disconnected; *CLIENT NO-EVICT* exempts its requests
+- _client-output-buffer-limit_: answers for one client. Its class is _pubsub_ while most of them are pushed messages
 
 The node uses io_uring if the kernel (6.1 or newer) and the container allow it, and epoll otherwise. The first line of the log says
 which; _event-loop_ chooses. With io_uring and 16 or more busy connections, a request waits up to 0.2 ms for others, so that the node

@@ -31,6 +31,7 @@ live_scripts = {
   'live_reshard.py': 360,
   'live_sessions.py': 90,
   'live_smoke.sh': 180,
+  'live_sockets.py': 180,
   'live_unread.py': 180,
   'ops.sh': 90,
 }
