@@ -181,7 +181,13 @@ is_outdated(const OrrNode *node, const OrrOpenSlot *open)
     bool is_with_third =
         !orr_id_is_none(&view.shard) && !orr_id_equal(&view.shard, &open->peer);
     bool has_come_back = orr_id_equal(&view.shard, &open->first_owner);
+    const OrrMember *source = orr_move_primary(node, &open->peer);
 
+    /* A source that is no cache raises the version after a failover, and the move goes on. */
+    if (!is_with_third && source != NULL && source->probe.keeps_data && !open->has_lost_lease &&
+        !open->is_from_predecessor) {
+        return false;
+    }
     return orr_node_may_lose_data(node) && open->state == ORR_OPEN_IMPORTING &&
            open->opened_at != 0 && view.version > open->opened_at &&
            (is_with_third || has_come_back ||
