@@ -120,9 +120,40 @@ sim_draw_cluster(SimDraw *self)
     }
 }
 
+/* One node, or one whole shard, is a cache among others that are none, or the reverse. */
+static void
+draw_mixed_caches(SimDraw *self)
+{
+    const SimScenario *cluster = self->cluster;
+    bool is_cache = (self->traits & HUNT_CACHE) != 0;
+    const SimShardSpec *shard;
+    unsigned first = 0;
+    unsigned end;
+
+    if ((self->traits & (HUNT_LWW | HUNT_TUNABLE | HUNT_ROUTINE)) != HUNT_TUNABLE ||
+        cluster->settings.active_replica ||
+        !sim_templates_chance(&self->templates, is_cache ? 30 : 3)) {
+        return;
+    }
+    shard =
+        &cluster->shards[sim_templates_chance(&self->templates, 50) ? self->home : self->away];
+    end = shard->node_count;
+    if (sim_templates_chance(&self->templates, 40)) {
+        first = sim_templates_below(&self->templates, end);
+        end = first + 1;
+    }
+    for (unsigned i = first; i < end; i++) {
+        g_autofree char *path = g_strdup_printf("cluster.settings.%s.replication",
+                                                cluster->nodes[shard->nodes[i]].name);
+
+        set_key(self, path, is_cache ? "async" : "cache");
+    }
+}
+
 void
 sim_draw_odd_nodes(SimDraw *self)
 {
+    draw_mixed_caches(self);
     if ((self->traits & (HUNT_LWW | HUNT_RAFT)) == 0 &&
         sim_templates_chance(&self->templates, 5)) {
         g_autofree char *path = sim_templates_expand(

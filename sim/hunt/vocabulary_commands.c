@@ -344,6 +344,14 @@ static const SimHuntRow rolling_changes[] = {
     {0},
 };
 
+/* Caches run beside nodes that keep their data. A slow cache hands its slots to others. */
+static const SimHuntRow caches[] = {
+    {6, SOME_RESTART "replication={async|async|cache} active-replica=no", HUNT_TUNABLE,
+     HUNT_LWW | HUNT_OLD_NODES, 0, NULL},
+    {3, "latency {node} -> any 30ms" FOR, HUNT_NODES, NEEDS_ONE_KEY, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow tuning[] = {
     /* While the nodes differ in this, a primary may hand over to a replica that syncs less. */
     {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED,
@@ -654,5 +662,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {15, HUNT_FAULT, last_writes, 0},
     {10, HUNT_OPERATION, rolling_changes, HUNT_TUNABLE},
     {10, HUNT_OPERATION, client_controls, 0},
+    {50, HUNT_OPERATION, caches, HUNT_CACHE},
     {0},
 };

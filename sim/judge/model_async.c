@@ -55,20 +55,6 @@ common_ancestor(const ModelWrite *a, const ModelWrite *b)
     return a;
 }
 
-void
-sim_model_note_cache(ModelHost *host, const OrrNodeView *view)
-{
-    bool is_cache = orr_replication_kind(&host->host->config.settings)->may_lose_data;
-
-    if (host->cache_term != host->term && (is_cache || host->has_cache_data)) {
-        host->cache_term = host->term;
-        host->cache_term_ns = host->model->world->now_ns;
-    }
-    /* Another setting promises nothing before the node has run with it. */
-    host->has_cache_data = is_cache || (host->has_cache_data && !view->serving &&
-                                        !view->merging && view->role == ORR_ROLE_PRIMARY);
-}
-
 /* A cache may lose anything when a key changes hands, or its node starts again. The model may
  * notice that only when the node has got another setting. */
 static bool
@@ -78,6 +64,9 @@ cache_may_lose(const ModelSight *sight)
     const ModelKey *key = sight->key;
     bool is_cache = orr_replication_kind(&host->host->config.settings)->may_lose_data;
 
+    if (key->was_at_new_cache) {
+        return true;
+    }
     if (key->seen_at != host->host->index) {
         return is_cache || (host->cache_term > 0 && key->tip->at_ns <= host->cache_term_ns);
     }
@@ -98,12 +87,45 @@ moves_to(const SimHost *source, uint16_t slot, const ModelHost *target)
                target->shard;
 }
 
+/* The slot of a key may move on to a node that is no cache before the model looks again. */
+static void
+mark_keys_of_cache(const ModelHost *host, const OrrNodeView *view)
+{
+    const SimModel *model = host->model;
+
+    for (guint i = 0; i < model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(model->keys, i);
+        OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), key->slot);
+
+        key->was_at_new_cache |=
+            orr_id_equal(&slot.shard, &view->shard) &&
+            (key->seen_at != host->host->index || key->seen_in < host->start_term);
+    }
+}
+
+void
+sim_model_note_cache(ModelHost *host, const OrrNodeView *view)
+{
+    bool is_cache = orr_replication_kind(&host->host->config.settings)->may_lose_data;
+
+    if (host->cache_term != host->term && (is_cache || host->has_cache_data)) {
+        host->cache_term = host->term;
+        host->cache_term_ns = host->model->world->now_ns;
+        if (view->role == ORR_ROLE_PRIMARY) {
+            mark_keys_of_cache(host, view);
+        }
+    }
+    /* Another setting promises nothing before the node has run with it. */
+    host->has_cache_data = is_cache || (host->has_cache_data && !view->serving &&
+                                        !view->merging && view->role == ORR_ROLE_PRIMARY);
+}
+
 void
 sim_model_begin_term(ModelHost *host)
 {
     const SimModel *model = host->model;
 
-    host->term++;
+    host->start_term = ++host->term;
     for (guint i = 0; i < model->keys->len &&
                       orr_replication_kind(&host->host->config.settings)->may_lose_data;
          i++) {
@@ -321,5 +343,6 @@ sim_model_async_check(const ModelSight *sight)
     if (sight->is_primary) {
         key->seen_at = sight->host->host->index;
         key->seen_in = sight->host->term;
+        key->was_at_new_cache = false;
     }
 }

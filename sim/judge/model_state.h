@@ -176,12 +176,13 @@ struct ModelKey {
     /* This member has written the key while it was left behind, which the model does not
      * follow. */
     const struct ModelHost *unseen_writer;
-    bool has_async_rest; /* A member that is down may still bring writes from before lww. */
-    GPtrArray *writes;   /* of ModelWrite, in order of time */
-    ModelWrite *tip;     /* async: the write whose result a primary must have */
-    OrrTime reached_ns;  /* A command last found the result of `tip` at this time. */
-    uint32_t seen_at;    /* the primary that had the key last, */
-    uint32_t seen_in;    /* and its ModelHost.term then */
+    bool has_async_rest;   /* A member that is down may still bring writes from before lww. */
+    GPtrArray *writes;     /* of ModelWrite, in order of time */
+    ModelWrite *tip;       /* async: the write whose result a primary must have */
+    OrrTime reached_ns;    /* A command last found the result of `tip` at this time. */
+    uint32_t seen_at;      /* the primary that had the key last, */
+    uint32_t seen_in;      /* and its ModelHost.term then */
+    bool was_at_new_cache; /* Since then a cache that may lack the key has had its slot. */
     /* model_lww.c */
     guint base;         /* an index of `writes`; 0: the key has never been under lww */
     guint era;          /* its first base since the last change to lww */
@@ -218,8 +219,9 @@ typedef struct ModelHost {
     SimModel *model;
     SimHost *host;
     OrrTap tap;
-    uint32_t shard; /* as of the last look; or SIM_NONE */
-    uint32_t term;  /* rises when it starts, is elected, or its map of slots changes */
+    uint32_t shard;      /* as of the last look; or SIM_NONE */
+    uint32_t term;       /* rises when it starts, is elected, or its map of slots changes */
+    uint32_t start_term; /* It last started or was elected in this term. */
     uint64_t slots_digest;
     OrrTime joined_ns;    /* since then it is in this shard with this disk */
     bool has_copy;        /* it has had all data of its shard at some time since */
