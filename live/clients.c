@@ -136,7 +136,8 @@ is_cut_off(Client *client)
 static void
 write_to(Client *client, OrrBytes bytes, bool is_push)
 {
-    int64_t before = live_stream_pending(client->stream) > 0 ? client->push_surplus : 0;
+    int64_t pending = (int64_t)live_stream_pending(client->stream);
+    int64_t before = CLAMP(client->push_surplus, -pending, pending);
 
     client->push_surplus = before + (is_push ? (int64_t)bytes.size : -(int64_t)bytes.size);
     client->class = client->push_surplus > 0 ? LIVE_CLASS_PUBSUB : LIVE_CLASS_NORMAL;

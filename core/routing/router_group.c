@@ -174,8 +174,12 @@ orr_router_finish(OrrRouter *self, Request *request, OrrRouterOutcome outcome, O
                             .outcome = outcome,
                             .maybe_executed = !success && (request->unanswered || in_flight),
                             .attempts = request->attempts};
+    Request *next = request->in_group.next != NULL ? request->in_group.next->data : NULL;
 
     g_assert(group != NULL);
+    if (next != NULL && next->follows && next->ran_on == 0) {
+        next->ran_on = request->node != NULL ? request->node->connection : UINT64_MAX;
+    }
     count_outcome(&self->counters, outcome);
     orr_router_emit(self, &done, reply);
     g_queue_unlink(&group->members, &request->in_group);

@@ -19,7 +19,7 @@ connect_node(OrrRouter *self, Node *node)
     node->link = LINK_CONNECTING;
     node->connect_ns = self->now_ns;
     g_queue_push_tail_link(&self->connecting, &node->by_connect);
-    self->counters.connects++;
+    node->connection = ++self->counters.connects;
     orr_router_emit(self, &effect, ORR_BYTES_EMPTY);
 }
 
@@ -140,13 +140,6 @@ orr_router_pump(OrrRouter *self, Node *node)
  * ------------------------------------------------------------------------
  */
 
-/* True if the command before a WAIT will be sent again. */
-static bool
-follows_unfinished(const Request *request)
-{
-    return request->follows && request->in_group.prev != NULL;
-}
-
 static void
 lose_request(OrrRouter *self, Request *request)
 {
@@ -159,7 +152,7 @@ lose_request(OrrRouter *self, Request *request)
     request->state = REQUEST_REFUSED;
     /* On a new connection a WAIT would not wait for the writes of the old one. */
     if (self->config.retry_unanswered && request->attempts < self->config.attempts_max &&
-        (!request->follows || follows_unfinished(request))) {
+        request->ran_on == 0) {
         if (group->verdict == VERDICT_NONE) {
             group->target = NULL;
             group->asking = false;
@@ -384,9 +377,11 @@ on_answer(OrrRouter *self, Node *node, Request *request, OrrBytes reply)
     request->state = REQUEST_REFUSED; /* It is no longer in flight. */
     request->refused = false;
     group->sent--;
-    if (!follows_unfinished(request)) {
+    if (!request->follows || request->ran_on == node->connection) {
         orr_router_finish(self, request, ORR_ROUTED_ANSWERED, reply);
-    }
+    } else if (request->ran_on != 0) {
+        orr_router_finish(self, request, ORR_ROUTED_LOST, ORR_BYTES_EMPTY);
+    } /* Otherwise it is sent again with the command before it. */
     orr_router_settle(self, group);
 }
 

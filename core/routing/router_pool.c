@@ -54,6 +54,7 @@ orr_router_request_take(OrrRouter *self)
     request->deadline_ns = ORR_NEVER;
     request->hurry_ns = 0;
     request->sent_ns = 0;
+    request->ran_on = 0;
     request->attempts = 0;
     request->may_ask = false;
     request->asking_due = false;

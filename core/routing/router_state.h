@@ -50,6 +50,8 @@ typedef struct Request {
     OrrTime deadline_ns;
     OrrTime hurry_ns; /* when it ends if its node is slow; 0: past, or never */
     OrrTime sent_ns;
+    uint64_t
+        ran_on; /* With `follows`: the command before it has ended on this connection; or 0. */
     uint32_t attempts;
     bool may_ask;    /* A node has answered this command with ASK. */
     bool asking_due; /* the answer to an ASKING comes before its own */
@@ -112,7 +114,8 @@ struct Node {
     uint16_t index; /* its number for the host */
     OrrAddress address;
     LinkState link;
-    bool primary; /* in router.primaries */
+    uint64_t connection; /* Each connection of the router has its own number. */
+    bool primary;        /* in router.primaries */
     bool seed;
     bool dirty; /* in router.dirty */
     bool topology_wanted;

@@ -130,10 +130,10 @@ sim_model_begin_term(ModelHost *host)
                       orr_replication_kind(&host->host->config.settings)->may_lose_data;
          i++) {
         ModelKey *key = g_ptr_array_index(model->keys, i);
-        SimHost *source = key->seen_at != SIM_NONE ? model->hosts[key->seen_at].host : NULL;
 
-        if (source != NULL && source != host->host && moves_to(source, key->slot, host)) {
-            key->seen_at = SIM_NONE; /* The key may have moved to this host's shard unseen. */
+        /* The key may have moved to this host's shard unseen. */
+        for (unsigned source = 0; source < model->world->host_count; source++) {
+            key->was_at_new_cache |= moves_to(model->hosts[source].host, key->slot, host);
         }
     }
 }

@@ -182,7 +182,8 @@ struct ModelKey {
     OrrTime reached_ns;    /* A command last found the result of `tip` at this time. */
     uint32_t seen_at;      /* the primary that had the key last, */
     uint32_t seen_in;      /* and its ModelHost.term then */
-    bool was_at_new_cache; /* Since then a cache that may lack the key has had its slot. */
+    bool was_at_new_cache; /* Since then a cache that may lack the key has had or imported its
+                              slot. */
     /* model_lww.c */
     guint base;         /* an index of `writes`; 0: the key has never been under lww */
     guint era;          /* its first base since the last change to lww */

@@ -1,5 +1,7 @@
 #include "box.h"
 
+#include "base/xxh3.h"
+
 #include <stdio.h>
 
 #define LATENCY (ORR_NS_PER_MS / 2)
@@ -341,10 +343,7 @@ real_time(const BoxNode *node, OrrTime mono)
 static uint64_t
 mix(uint64_t digest, const void *data, size_t size)
 {
-    for (size_t i = 0; i < size; i++) {
-        digest = (digest ^ ((const uint8_t *)data)[i]) * UINT64_C(0x100000001b3);
-    }
-    return digest;
+    return orr_xxh3(orr_bytes(data, size), digest);
 }
 
 static void

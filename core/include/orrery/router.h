@@ -111,7 +111,8 @@ typedef struct OrrRouterCommand {
 
 /* Submits a pipeline of commands, which are copied. Exactly one DONE effect follows for each.
  * Commands without a key go to a random known primary; WAIT goes to the node of the command
- * before it, on the same connection. It is sent again only together with that command.
+ * before it, on the same connection. It is sent again with that command, and ends as LOST if
+ * it cannot use the connection on which that command has run.
  *
  * ORR_OK
  * ORR_FULL     there is no room for all of them; none was accepted

@@ -14,6 +14,8 @@
 #define ERROR_MEMBER_KEYS                                                                      \
     "TRYAGAIN A member may have old keys of the slot: wait until it has caught up, or stop "   \
     "it and run CLUSTER FORGET"
+#define ERROR_FAILED_LOG                                                                       \
+    "TRYAGAIN The disk of this node has failed, and may have old keys of the slot"
 #define ERROR_FAILED_TARGET "TRYAGAIN Target node has failed, and may have old keys of the slot"
 #define ERROR_TARGET_KEYS                                                                      \
     "TRYAGAIN The target has not confirmed that its shard has no old keys of the slot. If "    \
@@ -225,7 +227,8 @@ awaits_members(OrrCommandContext *context, OrrSlotRange range)
         return false;
     }
     if (!orr_quiesce_park(node, client)) {
-        orr_reply_error(context->reply, ERROR_MEMBER_KEYS);
+        orr_reply_error(context->reply,
+                        node->data.disk_failed ? ERROR_FAILED_LOG : ERROR_MEMBER_KEYS);
     }
     return true;
 }

@@ -374,6 +374,43 @@ test_a_wait_is_not_sent_again_alone(void)
 }
 
 static void
+test_a_wait_stays_with_its_write_when_another_command_is_sent_on(void)
+{
+    Rig rig = rig_new();
+
+    submit(&rig, 1, "GET {b}gone|SET b v|WAIT 1 100");
+
+    hear(&rig, 0, "-ASK 3300 10.0.0.2:7000\r\n+OK\r\n:0\r\n");
+
+    T_TRUE(strstr(wants(&rig), "3 answered :0\n") != NULL);
+    rig_free(&rig);
+}
+
+static void
+test_a_wait_that_was_held_back_is_lost_with_its_connection(void)
+{
+    OrrAddress seed;
+    OrrRouterConfig config = config_of_rig(&seed);
+
+    config.pipeline_max = 1;
+    Rig rig = rig_connected(&config);
+    submit(&rig, 1, "GET {b}gone|SET b v|WAIT 1 100");
+    hear(&rig, 0, "$-1\r\n");
+
+    hear(&rig, 0, "+OK\r\n?");
+    for (int i = 0; i < 2000 && orr_router_held(rig.router) > 0; i++) {
+        pass(&rig, MS);
+        link_of(&rig, 0, true);
+        if (strstr(wants(&rig), "[WAIT") != NULL) {
+            hear(&rig, 0, ":1\r\n");
+        }
+    }
+
+    T_EQ(counters_of(&rig).lost, 1);
+    rig_free(&rig);
+}
+
+static void
 test_a_replica_is_asked_when_all_primaries_are_gone(void)
 {
     Rig rig = rig_new();
@@ -401,6 +438,8 @@ test_a_replica_is_asked_when_all_primaries_are_gone(void)
 static const Test TESTS[] = {
     TEST(test_a_wait_follows_its_write_to_the_new_owner),
     TEST(test_a_wait_is_not_sent_again_alone),
+    TEST(test_a_wait_stays_with_its_write_when_another_command_is_sent_on),
+    TEST(test_a_wait_that_was_held_back_is_lost_with_its_connection),
     TEST(test_a_replica_is_asked_when_all_primaries_are_gone),
     TEST(test_zero_bytes_do_not_end_a_name),
     TEST(test_nonsense_ends_the_connection),

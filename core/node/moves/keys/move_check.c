@@ -478,7 +478,8 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
                !orr_id_equal(&open->peer, &peer->shard->id)) {
         if (!orr_in_hurry(node, &peer->shard->id, move->slot) &&
             ((move->flags & ORR_CHECK_RETURN) == 0 ||
-             orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number))) {
+             (orr_in_is_clean(node, out) &&
+              orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number)))) {
             orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
         }
     } else if (open->wanted != move->number || !orr_id_equal(&open->wanted_by, &peer->id)) {

@@ -302,7 +302,7 @@ orr_mates_follow_removals(OrrNode *node, OrrEffects *out)
     for (guint i = 0; i < slots->len; i++) {
         OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
 
-        if (!open->has_removal || (open->state != ORR_OPEN_MIGRATING && !open->returns_keys)) {
+        if (!open->has_removal) {
             continue;
         }
         if (open->removed_at == 0 && orr_replication_offset(node->replication) > 0) {

@@ -426,7 +426,7 @@ orr_missed_note_export(OrrNode *node, const GArray *slots)
 {
     OrrSlotSet set = {0};
 
-    if (is_safe(node, orr_copies_position(node))) {
+    if (orr_mates_are_caches(node) || is_safe(node, orr_copies_position(node))) {
         return;
     }
     for (guint i = 0; i < slots->len; i++) {

@@ -500,6 +500,10 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
                 &moves->left_over, slot,
                 orr_slot_set_has(&moves->called_off, slot) &&
                     orr_member_is_of_old_release(orr_move_primary(node, &open->peer)));
+            if (open->state != ORR_OPEN_MIGRATING && open->has_removal &&
+                !orr_node_owns(node, slot)) {
+                moves->thrown = orr_replication_offset(node->replication);
+            }
             node->role.strays |= is_orphaned;
             g_array_remove_index(moves->open, i);
             node->transit.changes++;
