@@ -459,7 +459,8 @@ orr_lww_has_dropped_unshared(const OrrLww *lww)
     for (guint i = 0; i < lww->peers->len; i++) {
         const Peer *peer = lww_peer_at(lww, i);
 
-        if (!peer->is_leaving && orr_marks_cover(peer->seen, lww->floor)) {
+        if (!peer->is_leaving && !peer->disk_failed &&
+            orr_marks_cover(peer->seen, lww->floor)) {
             return false;
         }
         is_lacking |= !peer->is_leaving;

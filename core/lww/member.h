@@ -191,10 +191,11 @@ typedef struct Compare {
     GByteArray *held;      /* These items wait for the rest of their slot (renames.h). */
     GHashTable *held_keys; /* It has hashes of their keys. */
     size_t held_count;
-    bool held_is_outdated; /* Their sender was outdated, as in Source. */
-    uint32_t broken_slot;  /* The last comparison broke off in this slot, plus one; or 0. */
-    uint32_t large_slot;   /* This slot, plus one, is merged as its items come; or 0. */
-    GArray *history;       /* of OrrLwwSync */
+    size_t held_distinct_size; /* `held` had this size when it last had each name only once. */
+    bool held_is_outdated;     /* Their sender was outdated, as in Source. */
+    uint32_t broken_slot;      /* The last comparison broke off in this slot, plus one; or 0. */
+    uint32_t large_slot;       /* This slot, plus one, is merged as its items come; or 0. */
+    GArray *history;           /* of OrrLwwSync */
 } Compare;
 
 struct OrrLww {

@@ -82,6 +82,47 @@ must_wait(const OrrLww *self, const OrrLwwName *name, const OrrVersioned *value)
            orr_lww_is_held(self, name->key) || orr_lww_is_renamed_beyond(self->seen, value);
 }
 
+/* Returns the name of the item, as it is encoded. */
+static GBytes *
+skip_item(OrrLww *self, OrrLwwReader *reader)
+{
+    const uint8_t *start = reader->rest.data;
+    GBytes *name;
+
+    (void)orr_get_name(reader);
+    name = g_bytes_new_static(start, (size_t)(reader->rest.data - start));
+    (void)orr_get_versioned(reader, self->shares.received);
+    return name;
+}
+
+/* The sender repeats a slot after each RENAME in it. Its last version of an item includes the
+ * earlier ones. */
+static void
+keep_last_versions(OrrLww *self)
+{
+    Compare *compare = &self->compare;
+    OrrBytes all = orr_lww_bytes(compare->held);
+    g_autofree uint8_t *bytes = g_byte_array_steal(compare->held, NULL);
+    g_autoptr(GHashTable) ends =
+        g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
+
+    for (OrrLwwReader reader = {.rest = all}; reader.rest.size > 0;) {
+        GBytes *name = skip_item(self, &reader);
+
+        g_hash_table_replace(ends, name, GSIZE_TO_POINTER(reader.rest.size));
+    }
+    for (OrrLwwReader reader = {.rest = all}; reader.rest.size > 0;) {
+        OrrBytes before = reader.rest;
+        g_autoptr(GBytes) name = skip_item(self, &reader);
+
+        if (GPOINTER_TO_SIZE(g_hash_table_lookup(ends, name)) == reader.rest.size) {
+            orr_put_raw(compare->held, orr_bytes(before.data, before.size - reader.rest.size));
+        }
+    }
+    compare->held_count = g_hash_table_size(ends);
+    compare->held_distinct_size = compare->held->len;
+}
+
 /* The sender takes its stamps for accepted when this member has read them. */
 bool
 orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer)
@@ -99,6 +140,9 @@ orr_lww_hold_early(OrrLww *self, OrrLwwReader *reader, Peer *peer)
     g_hash_table_add(self->compare.held_keys, hash_of(name.key));
     self->compare.held_count++;
     *reader = after;
+    if (self->compare.held->len / 2 > MAX(self->compare.held_distinct_size, HELD_SIZE_MAX)) {
+        keep_last_versions(self);
+    }
     return true;
 }
 
@@ -107,7 +151,7 @@ orr_lww_clear_held(OrrLww *self)
 {
     g_free(g_byte_array_steal(self->compare.held, NULL));
     g_hash_table_remove_all(self->compare.held_keys);
-    self->compare.held_count = 0;
+    self->compare.held_count = self->compare.held_distinct_size = 0;
 }
 
 void

@@ -2,6 +2,7 @@
 #include "node/base/coordinator.h"
 #include "node/clients/notify.h"
 #include "node/clients/pubsub.h"
+#include "node/clients/session.h"
 #include "node/clients/shard_change.h"
 #include "node/clients/tracking.h"
 #include "node/cluster/apply.h"
@@ -256,6 +257,7 @@ on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
     orr_node_update_cluster_state(node, out);
     orr_tracking_make_room(node, 0);
     orr_client_idle_begin(node);
+    orr_sessions_apply_limits(node);
     orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "change of settings", out);
     warn_of_heartbeat(node, out);
     return ORR_OK;

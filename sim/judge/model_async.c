@@ -87,6 +87,21 @@ moves_to(const SimHost *source, uint16_t slot, const ModelHost *target)
                target->shard;
 }
 
+/* A key may have moved to this host's shard unseen. */
+static void
+mark_imported_keys(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+
+    for (guint i = 0; i < model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(model->keys, i);
+
+        for (unsigned source = 0; source < model->world->host_count; source++) {
+            key->was_at_new_cache |= moves_to(model->hosts[source].host, key->slot, host);
+        }
+    }
+}
+
 /* The slot of a key may move on to a node that is no cache before the model looks again. */
 static void
 mark_keys_of_cache(const ModelHost *host, const OrrNodeView *view)
@@ -115,6 +130,9 @@ sim_model_note_cache(ModelHost *host, const OrrNodeView *view)
             mark_keys_of_cache(host, view);
         }
     }
+    if (is_cache && host->takes_writes && !view->serving) {
+        mark_imported_keys(host);
+    }
     /* Another setting promises nothing before the node has run with it. */
     host->has_cache_data = is_cache || (host->has_cache_data && !view->serving &&
                                         !view->merging && view->role == ORR_ROLE_PRIMARY);
@@ -123,18 +141,9 @@ sim_model_note_cache(ModelHost *host, const OrrNodeView *view)
 void
 sim_model_begin_term(ModelHost *host)
 {
-    const SimModel *model = host->model;
-
     host->start_term = ++host->term;
-    for (guint i = 0; i < model->keys->len &&
-                      orr_replication_kind(&host->host->config.settings)->may_lose_data;
-         i++) {
-        ModelKey *key = g_ptr_array_index(model->keys, i);
-
-        /* The key may have moved to this host's shard unseen. */
-        for (unsigned source = 0; source < model->world->host_count; source++) {
-            key->was_at_new_cache |= moves_to(model->hosts[source].host, key->slot, host);
-        }
+    if (orr_replication_kind(&host->host->config.settings)->may_lose_data) {
+        mark_imported_keys(host);
     }
 }
 

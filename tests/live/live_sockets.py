@@ -111,6 +111,10 @@ def test_limits_hit_the_right_client():
     check(len(reader.ask("hgetall", "small")) == 80, "a client that reads keeps its connection")
     check(wait_for(lambda: logged(node, "(maxmemory-clients)") == 1, 30), "the client with the most is closed")
 
+    admin.ask("config", "set", "proto-max-bulk-len", "1mb")
+    admin.socket.sendall(b"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$2000000\r\n")
+    check("invalid bulk length" in admin.read(), "an open connection gets a new limit for arguments")
+
 
 with tempfile.TemporaryDirectory() as work:
     try:

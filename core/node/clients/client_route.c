@@ -450,7 +450,8 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
 static bool
 awaits_snapshot(const OrrNode *node)
 {
-    return G_UNLIKELY(node->data.log_file.restarting) && orr_node_is_primary(node) &&
+    return G_UNLIKELY(node->data.log_file.restarting) &&
+           (orr_node_is_primary(node) || node->era.kind->merges) &&
            orr_node_is_storing_copy(node) &&
            node->config.settings.appendfsync != ORR_APPENDFSYNC_NO;
 }

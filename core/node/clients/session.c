@@ -80,6 +80,16 @@ set_limits(const OrrNode *node, OrrClient *client)
 }
 
 void
+orr_sessions_apply_limits(OrrNode *node)
+{
+    g_autoptr(GPtrArray) clients = orr_clients_sorted(node);
+
+    for (guint i = 0; i < clients->len; i++) {
+        set_limits(node, g_ptr_array_index(clients, i));
+    }
+}
+
+void
 orr_session_begin(const OrrNode *node, OrrClient *client)
 {
     client->authenticated = !has_password(node);

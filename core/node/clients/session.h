@@ -18,6 +18,8 @@ bool orr_session_is_authenticated(const OrrCommandContext *context);
 /* A connection as it begins: known already where there is no password, otherwise with the
  * limits of a stranger. */
 void orr_session_begin(const OrrNode *node, OrrClient *client);
+/* Open connections get the limits of the present settings. */
+void orr_sessions_apply_limits(OrrNode *node);
 /* CLIENT REPLY: takes back what `command` answered from `at` on, if it is not wanted. That a
  * client has subscribed is a message, and comes all the same. */
 void orr_session_hold_reply(OrrNode *node, OrrClient *client, const OrrCommand *command,

@@ -212,6 +212,7 @@ on_log_tried(void *owner, OrrStatus status, uint64_t generation, OrrNow now, Orr
     }
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "can write its log again", out);
     node->data.disk_failed = false;
+    node->data.log_file.restart_due = false; /* A snapshot of BGSAVE may have come first. */
     end_restart(node, out);
 }
 

@@ -182,7 +182,9 @@ own_flags(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
     bool agrees = self->proposal != 0 || (orr_era_has_agreed(self) && !node->data.disk_failed);
-    bool is_quiet = self->promised && self->recall == 0 && !orr_node_is_primary(node);
+    /* Recovery ignores a promise in a log that lacks its snapshot. */
+    bool is_quiet = self->promised && self->recall == 0 && !orr_node_is_primary(node) &&
+                    !node->data.disk_failed && !node->data.log_file.restarting;
     /* A primary of an earlier release waits for a member that converts. */
     bool converts = orr_prepare_obstacle(node) != NULL || awaits_upgrade(node);
     /* A readmitted primary may have been replaced, and must not vouch for the era. */

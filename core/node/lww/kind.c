@@ -56,7 +56,11 @@ is_connected(const OrrNode *node, const OrrLwwPeerView *peer)
 static bool
 holds(const OrrNode *node, const OrrLwwPeerView *peer, uint64_t position)
 {
-    return is_connected(node, peer) && !peer->away_too_long && peer->acked >= position &&
+    /* A member that does not answer may have restarted without the write. */
+    const OrrMember *member = orr_members_find(node->context.members, &peer->id);
+
+    return member != NULL && orr_member_answers(member) && is_connected(node, peer) &&
+           !peer->away_too_long && peer->acked >= position &&
            (position == 0 || !orr_lww_is_unstored(node->lww.machine, &peer->id)) &&
            !orr_node_lww_is_replaced(node, &peer->id);
 }
@@ -126,7 +130,7 @@ handed_to(const OrrNode *node, const OrrId *member)
 
 /* The primary deletes the keys of a slot that was taken, and clients may then delete them at
  * the new owner. A member that lacks the primary's deletes would bring those keys back, and so
- * would a log that has failed. */
+ * would any log of the shard that has failed. */
 static bool
 has_no_strays(OrrNode *node, OrrSlotRange range, OrrTime since_ns)
 {
@@ -136,6 +140,11 @@ has_no_strays(OrrNode *node, OrrSlotRange range, OrrTime since_ns)
                     orr_lww_has_writes_until(machine, since_ns) &&
                     orr_lww_fetch_evicted(machine) == ORR_OK;
 
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        has_none &=
+            !(mate->probe.disk_failed && orr_mates_include(node, ORR_MATES_ALIVE, mate));
+    }
     for (uint32_t at = orr_keyspace_next_slot(store, range.first); has_none && at <= range.last;
          at = orr_keyspace_next_slot(store, at + 1)) {
         uint16_t slot = (uint16_t)at;

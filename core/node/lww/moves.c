@@ -234,6 +234,7 @@ static OrrEffects *
 do_task(OrrNode *node, OrrRangeRound *round)
 {
     Task task = round->tasks[0];
+    bool lacks_log = node->data.disk_failed || node->data.log_file.restarting;
     uint64_t op;
 
     if (!is_ready_for(node, task) || !has_writes(node, round->needed) ||
@@ -243,10 +244,12 @@ do_task(OrrNode *node, OrrRangeRound *round)
     if (task == STOP) { /* the table with the move outlasts a power cut */
         return orr_persist_commit(node->persist, node->now, NULL, NULL, 0, node->out);
     }
-    if (task != STORE) {
+    /* Deletes are synced, too: a power cut must not bring the keys back to a slot that returns.
+     */
+    if (task != STORE && (task != CLEAR || lacks_log)) {
         return node->out;
     }
-    if (node->data.disk_failed || node->data.log_file.restarting) {
+    if (lacks_log) {
         return NULL;
     }
     orr_node_flush_data(node, node->out);
@@ -418,6 +421,9 @@ open_round(OrrNode *node, OrrRangeMove *move, const OrrId *awaited)
     }
     if (task == CLEAR && !clear_some(node, round)) {
         return false;
+    }
+    if (task == CLEAR) {
+        orr_range_barrier_sync(node, move);
     }
     orr_array_assign(round->needed, orr_lww_token(machine));
     round->number = orr_move_next_number(node);

@@ -1,7 +1,7 @@
 /* The source of a repair may die after any message, so each state of the receiver must have the
  * values of renamed keys. */
 #include "lww/host.h"
-#include "lww/member.h"
+#include "lww/renames.h"
 #include "lww_rig.h"
 
 #define S ORR_NS_PER_S
@@ -15,6 +15,7 @@ typedef struct Case {
     bool must_be_atomic; /* No value may be under both names. */
     bool rewrites;       /* The old name gets another value after each RENAME. */
     unsigned rounds;     /* So often the keys are renamed again during the repair. */
+    size_t padding;      /* The values of the renamed keys are longer by so many bytes. */
 } Case;
 
 static const char *const NAMES[] = {"old", "new", "third"};
@@ -30,8 +31,10 @@ key_of(const Case *trial, const char *name, unsigned index)
 
 /* Every second key is a hash. */
 static void
-write_key(Rig *rig, const Case *trial, const char *name, unsigned index, const char *value)
+write_key(Rig *rig, const Case *trial, const char *name, unsigned index, const char *start)
 {
+    g_autofree char *value = g_strdup_printf("%s%*s", start, (int)trial->padding, "");
+
     if (index % 2 == 0) {
         rig_set(rig, 0, key_of(trial, name, index), value);
     } else {
@@ -78,6 +81,7 @@ watch_repair(Case trial)
     g_autofree char *value = g_strnfill(trial.value_size, 'x');
     unsigned renamed = 0;
     unsigned torn = 0;
+    size_t held_max = 0;
     Rig rig;
 
     rig_fill(&rig, 2, 1);
@@ -109,10 +113,12 @@ watch_repair(Case trial)
             rename_key(&rig, &trial, renamed++);
         }
         torn += count_torn(&rig, &trial);
+        held_max = MAX(held_max, rig.members[1].lww->compare.held->len);
     }
 
     T_EQ(renamed, KEYS * (1 + trial.rounds));
     T_EQ(torn, 0);
+    T_TRUE(held_max < 3 * HELD_SIZE_MAX);
     T_TRUE(rig_is_equal(&rig));
     rig_clear(&rig);
 }
@@ -180,6 +186,13 @@ test_a_key_is_renamed_again_and_again(void)
     watch_repair(trial);
     trial.rewrites = true;
     watch_repair(trial);
+}
+
+static void
+test_repeated_passes_do_not_pile_up(void)
+{
+    watch_repair((Case){
+        .slots = 1, .others = 2000, .value_size = 5000, .rounds = 100, .padding = 40000});
 }
 
 /* Member 1 misses `count` values of 3,000 bytes in one slot, whose repair takes seconds. */
@@ -328,6 +341,7 @@ static const Test TESTS[] = {
     TEST(test_a_large_slot_brings_later_values_before_deletes),
     TEST(test_a_rewritten_name_waits_for_the_new_one),
     TEST(test_a_key_is_renamed_again_and_again),
+    TEST(test_repeated_passes_do_not_pile_up),
     TEST(test_a_slot_takes_two_requests),
     TEST(test_a_slot_has_too_many_differences_to_list),
 };

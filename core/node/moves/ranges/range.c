@@ -201,17 +201,24 @@ on_synced(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *ou
 }
 
 void
+orr_range_barrier_sync(OrrNode *node, OrrRangeMove *move)
+{
+    orr_node_flush_data(node, node->out);
+    (void)orr_node_sync_data(node, node->out);
+    move->barrier.op = MAX(node->data.log_file.op, node->data.log_file.sync_op);
+    if (move->barrier.op != 0) {
+        (void)orr_gate_hold(node->gate, move->barrier.op, on_synced, node, move->barrier.op);
+    }
+}
+
+void
 orr_range_barrier_set(OrrNode *node, OrrRangeMove *move, bool sync)
 {
     orr_node_flush_data(node, node->out);
     move->barrier = (OrrRangeBarrier){.offset = orr_replication_offset(node->replication)};
     if (sync &&
         (move->view.imports ? orr_move_syncs_arrivals(node) : !orr_node_may_lose_data(node))) {
-        (void)orr_node_sync_data(node, node->out);
-        move->barrier.op = MAX(node->data.log_file.op, node->data.log_file.sync_op);
-    }
-    if (move->barrier.op != 0) {
-        (void)orr_gate_hold(node->gate, move->barrier.op, on_synced, node, move->barrier.op);
+        orr_range_barrier_sync(node, move);
     }
     if (node->era.kind->moves != NULL) {
         node->era.kind->moves->begin(node, move);

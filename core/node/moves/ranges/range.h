@@ -210,6 +210,8 @@ void orr_range_forget_failure(OrrRangeMove *move);
 /* Ends the move in the state that its failure says. */
 void orr_range_end(OrrNode *node, OrrRangeMove *move);
 void orr_range_barrier_set(OrrNode *node, OrrRangeMove *move, bool sync);
+/* The barrier also waits until the own log is synced up to its present end. */
+void orr_range_barrier_sync(OrrNode *node, OrrRangeMove *move);
 bool orr_range_barrier_passed(const OrrNode *node, const OrrRangeMove *move);
 /* True if it is time to repeat a question; then not again for a while. */
 bool orr_range_is_time(const OrrNode *node, OrrRangeMove *move);

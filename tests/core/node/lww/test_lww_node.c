@@ -345,6 +345,21 @@ test_clients_get_reachable_members(void)
     box_free(box);
 }
 
+static void
+test_wait_counts_no_member_that_has_died(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    T_STR_EQ(say(box, 0, "SET k v;WAIT 2 0"), "OK 2");
+    box_kill(box, 2);
+    for (int i = 0; i < 300 && strstr(say(box, 0, "CLUSTER NODES"), "fail") == NULL; i++) {
+        box_run(box, 10 * MS);
+    }
+
+    T_STR_EQ(say(box, 0, "WAIT 1 0"), "1");
+    box_free(box);
+}
+
 /* A majority read finds a write that a majority has. A level that cannot be met is an error. */
 static void
 test_read_levels(void)
@@ -643,6 +658,7 @@ static const Test tests[] = {
     TEST(test_refusals),
     TEST(test_advice_for_a_replaced_member),
     TEST(test_clients_get_reachable_members),
+    TEST(test_wait_counts_no_member_that_has_died),
     TEST(test_read_levels),
     TEST(test_read_levels_after_a_long_absence),
     TEST(test_tokens),
