@@ -17,11 +17,10 @@ run: 30s
 cluster:
   nodes: n1..n3
   settings: {node-timeout: 3s, appendfsync: always}
-disk: {n2: size 1MB}
 workload:
-  - fill: clients 1 rate 1/s keys uniform 600 preload 600 value 1kB only slots 6000..6100 mix get 1 until 1s
   - old: clients 1 rate 200/s keys unique only slots 0..99 mix set 1 until 1s
 timeline:
+  - 3s: disk full n2 at snapshots
   - 3s: disk full n2 for 10ms
   - 3.001s: admin n2 SET c 1
   - 5s: migrate slots 0..99 from n1 to n2

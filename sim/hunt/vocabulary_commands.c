@@ -74,6 +74,9 @@ static const SimHuntRow stalls[] = {
 
 static const SimHuntRow disks[] = {
     {3, "disk full {who}" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
+    /* The node syncs a new log, which does not count without its snapshot. */
+    {4, "disk full {node} at snapshots" FOR "; disk errors {node} 100%  for {100|300}ms", 0, 0,
+     HUNT_SLOW_DISK, NULL},
     {2, "disk errors {who} {1|10|50}%" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
     {2, "disk slow {who} sync exp {50|500}ms" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
     {0},

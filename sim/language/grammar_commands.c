@@ -121,8 +121,10 @@ const SimRow sim_grammar_commands[] = {
      "crash n1 at voted", 0, NULL},
 
     /* disks */
-    {SIM_COMMAND_DISK_FULL, C, "disk full <who:target>",
-     "Every write fails because the disk is full", "disk full n1", 0, NULL},
+    {SIM_COMMAND_DISK_FULL, C, "disk full <who:target> [<choice=- | at snapshots>]",
+     "Every write fails because the disk is full. `at snapshots`: it lacks the room only for "
+     "these, so a node cannot replace a log that has failed",
+     "disk full n1 at snapshots", 0, NULL},
     {SIM_COMMAND_DISK_ERRORS, C, "disk errors <who:target> <amount:percent>",
      "This share of writes and syncs fails", "disk errors n1 5%", 0, NULL},
     {SIM_COMMAND_DISK_SLOW, C, "disk slow <who:target> sync <dist:dist>",

@@ -354,7 +354,8 @@ begin_group(SimHostDisk *disk, OrrTime now_ns)
     bool syncs = false;
     uint64_t last = 0;
 
-    disk->quiet = disk->model.capacity == 0 && disk->model.error_ppm == 0;
+    disk->quiet = disk->model.capacity == 0 && disk->model.error_ppm == 0 &&
+                  !disk->model.refuses_snapshots;
     for (GList *link = disk->waiting.head; link != NULL; link = link->next) {
         Waiting *waiting = link->data;
 
@@ -463,7 +464,9 @@ fault_of(const SimHostDisk *disk, const Waiting *waiting)
         size_of_files(disk) + waiting->bytes->len > disk->model.capacity) {
         return SIM_DISK_FULL;
     }
-    return SIM_DISK_FINE;
+    return appends && disk->model.refuses_snapshots && waiting->op.kind == ORR_FILE_SNAPSHOT
+               ? SIM_DISK_FULL
+               : SIM_DISK_FINE;
 }
 
 /* The kernel writes a file back by itself when its oldest unsynced bytes have reached this age.

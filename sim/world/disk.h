@@ -70,6 +70,7 @@ typedef struct SimDiskModel {
     uint32_t torn_ppm;             /* chance that a power cut tears rather than loses */
     uint32_t unordered_ppm;        /* With this chance a power cut is a REORDER. */
     uint32_t bitrot_ppm;           /* chance, per file and boot, of one flipped bit */
+    bool refuses_snapshots;        /* The disk has no room for a snapshot. */
     bool sync_lies;                /* syncs are reported done and make nothing durable */
 } SimDiskModel;
 

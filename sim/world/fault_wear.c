@@ -42,7 +42,12 @@ change_disk(SimStrike *strike, SimHost *host)
 
     switch ((int)command->kind) {
     case SIM_COMMAND_DISK_FULL:
-        rule.capacity = MAX(sim_disk_size(host->disk), 1);
+        if (sim_sentence_has(command, SIM_PART_CHOICE) &&
+            command->part[SIM_PART_CHOICE].choice != 0) {
+            rule.refuses_snapshots = true;
+        } else {
+            rule.capacity = MAX(sim_disk_size(host->disk), 1);
+        }
         break;
     case SIM_COMMAND_DISK_ERRORS:
         rule.error_ppm = (uint32_t)command->part[SIM_PART_AMOUNT].number;
