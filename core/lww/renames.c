@@ -96,30 +96,34 @@ skip_item(OrrLww *self, OrrLwwReader *reader)
 }
 
 /* The sender repeats a slot after each RENAME in it. Its last version of an item includes the
- * earlier ones. */
+ * earlier ones, and takes the place of the first: the head of a hash must precede the fields.
+ */
 static void
 keep_last_versions(OrrLww *self)
 {
     Compare *compare = &self->compare;
     OrrBytes all = orr_lww_bytes(compare->held);
     g_autofree uint8_t *bytes = g_byte_array_steal(compare->held, NULL);
-    g_autoptr(GHashTable) ends =
-        g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
+    g_autoptr(GHashTable) last = g_hash_table_new_full(g_bytes_hash, g_bytes_equal,
+                                                       (GDestroyNotify)g_bytes_unref, g_free);
 
     for (OrrLwwReader reader = {.rest = all}; reader.rest.size > 0;) {
+        OrrBytes item = reader.rest;
         GBytes *name = skip_item(self, &reader);
 
-        g_hash_table_replace(ends, name, GSIZE_TO_POINTER(reader.rest.size));
+        item.size -= reader.rest.size;
+        g_hash_table_replace(last, name, g_memdup2(&item, sizeof item));
     }
+    compare->held_count = g_hash_table_size(last);
     for (OrrLwwReader reader = {.rest = all}; reader.rest.size > 0;) {
-        OrrBytes before = reader.rest;
         g_autoptr(GBytes) name = skip_item(self, &reader);
+        const OrrBytes *item = g_hash_table_lookup(last, name);
 
-        if (GPOINTER_TO_SIZE(g_hash_table_lookup(ends, name)) == reader.rest.size) {
-            orr_put_raw(compare->held, orr_bytes(before.data, before.size - reader.rest.size));
+        if (item != NULL) {
+            orr_put_raw(compare->held, *item);
+            g_hash_table_remove(last, name);
         }
     }
-    compare->held_count = g_hash_table_size(ends);
     compare->held_distinct_size = compare->held->len;
 }
 

@@ -93,8 +93,7 @@ stays_for(OrrNode *node, const OrrMember *peer)
     OrrDeparture *self = &node->leaving.departure;
 
     if (peer->shard != orr_node_self(node)->shard || node->role.forgotten ||
-        (node->data.log_file.restarting && !orr_node_may_lose_data(node)) ||
-        orr_map_is_undecided(node, ORR_MAP_REPLICATE) ||
+        orr_node_lacks_log(node) || orr_map_is_undecided(node, ORR_MAP_REPLICATE) ||
         node->now.mono_ns < node->leaving.quiesced_until) {
         return false;
     }
@@ -104,6 +103,18 @@ stays_for(OrrNode *node, const OrrMember *peer)
     return !is_marked(node);
 }
 
+/* The primary would still count on the answer while the snapshot of that copy is missing. So
+ * the replica leaves the question open, and the primary repeats it. */
+static bool
+may_get_full_copy(const OrrNode *node, const OrrMember *peer)
+{
+    OrrReplicationView view;
+
+    orr_replication_view(node->replication, &view);
+    return orr_member_is_primary(peer) && !orr_node_may_lose_data(node) && !is_marked(node) &&
+           !view.link_up;
+}
+
 void
 orr_departure_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *message)
 {
@@ -111,6 +122,9 @@ orr_departure_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *messa
 
     if (message->type == ORR_MESSAGE_QUIESCE) {
         node->leaving.asked_until = node->now.mono_ns + 2 * orr_client_park_ns(node);
+        if (may_get_full_copy(node, peer)) {
+            return;
+        }
         answer.move.verdict = stays_for(node, peer) ? ORR_QUIESCE_DONE : ORR_QUIESCE_LAST_COPY;
         orr_tell_member(&node->sender, node->out, peer, &answer);
     } else if (message->move.verdict == ORR_QUIESCE_DONE) {

@@ -168,6 +168,7 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
     if (orr_node_awaits_voters(node, out) || orr_node_must_pass_on_vote(node) ||
+        (orr_node_lacks_log(node) && orr_node_is_saving(node)) ||
         orr_node_is_storing_copy(node)) {
         return true;
     }
@@ -208,6 +209,9 @@ begin_wait(OrrNode *node)
 OrrStatus
 orr_node_on_leave(OrrNode *node, OrrEffects *out)
 {
+    if (node->life == ORR_LIFE_UP && node->leaving.until == 0 && orr_node_lacks_log(node)) {
+        orr_node_retry_log(node, out); /* The disk may work again. */
+    }
     if (node->life == ORR_LIFE_UP) {
         orr_node_close_log(node, out);
     }

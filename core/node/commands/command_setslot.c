@@ -12,8 +12,8 @@
 #define TIMEOUT_MAX_MS INT64_C(86400000)
 #define ERROR_OLD_KEYS "TRYAGAIN This node has yet to delete old keys of the slot"
 #define ERROR_MEMBER_KEYS                                                                      \
-    "TRYAGAIN A member may have old keys of the slot: wait until it has caught up, or stop "   \
-    "it and run CLUSTER FORGET"
+    "TRYAGAIN A member may have old keys of the slot: wait until it has caught up and its "    \
+    "disk works, or stop it and run CLUSTER FORGET"
 #define ERROR_FAILED_LOG                                                                       \
     "TRYAGAIN The disk of this node has failed, and may have old keys of the slot"
 #define ERROR_FAILED_TARGET "TRYAGAIN Target node has failed, and may have old keys of the slot"

@@ -342,6 +342,13 @@ orr_node_is_storing_copy(const OrrNode *node)
 }
 
 bool
+orr_node_lacks_log(const OrrNode *node)
+{
+    return (node->data.log_file.restarting || node->data.disk_failed) &&
+           !orr_node_may_lose_data(node);
+}
+
+bool
 orr_node_is_saving(const OrrNode *node)
 {
     return node->data.save.due || orr_log_snapshotting(node->data.log);

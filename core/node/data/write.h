@@ -108,6 +108,9 @@ void orr_node_close_log(OrrNode *node, OrrEffects *out);
 /* True while a restart would lose the node's full copy, because its snapshot is incomplete. A
  * cache accepts that. */
 bool orr_node_is_storing_copy(const OrrNode *node);
+/* True if a restart would take a node that is no cache back to older data, whatever it syncs.
+ */
+bool orr_node_lacks_log(const OrrNode *node);
 /* An append to the log failed that nobody waits for. */
 void orr_node_on_write_failed(OrrNode *node, OrrEffects *out);
 /* Once a second, at data.sync_at: syncs the log as `appendfsync` says; and begins a new one if

@@ -184,7 +184,7 @@ own_flags(const OrrNode *node)
     bool agrees = self->proposal != 0 || (orr_era_has_agreed(self) && !node->data.disk_failed);
     /* Recovery ignores a promise in a log that lacks its snapshot. */
     bool is_quiet = self->promised && self->recall == 0 && !orr_node_is_primary(node) &&
-                    !node->data.disk_failed && !node->data.log_file.restarting;
+                    !orr_node_lacks_log(node);
     /* A primary of an earlier release waits for a member that converts. */
     bool converts = orr_prepare_obstacle(node) != NULL || awaits_upgrade(node);
     /* A readmitted primary may have been replaced, and must not vouch for the era. */
@@ -266,6 +266,9 @@ obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
     }
     if (node->lww.machine == NULL) {
         return is_in_step(node, mate) ? NULL : "a replica is behind";
+    }
+    if ((mate->flags & ORR_ERA_QUIET) == 0 && member->probe.disk_failed) {
+        return "the disk of a member has failed: repair it, or stop and forget that member";
     }
     if (mate->era != node->lww.inside->era.number || (mate->flags & ORR_ERA_QUIET) == 0 ||
         orr_lww_covers(node->lww.machine, orr_array_bytes(mate->token)) != ORR_OK) {

@@ -136,8 +136,7 @@ has_no_strays(OrrNode *node, OrrSlotRange range, OrrTime since_ns)
 {
     OrrLww *machine = node->lww.machine;
     const OrrKeyspace *store = orr_lww_store(machine);
-    bool has_none = !node->data.disk_failed && !node->data.log_file.restarting &&
-                    orr_lww_has_writes_until(machine, since_ns) &&
+    bool has_none = !orr_node_lacks_log(node) && orr_lww_has_writes_until(machine, since_ns) &&
                     orr_lww_fetch_evicted(machine) == ORR_OK;
 
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;

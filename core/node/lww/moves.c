@@ -234,7 +234,7 @@ static OrrEffects *
 do_task(OrrNode *node, OrrRangeRound *round)
 {
     Task task = round->tasks[0];
-    bool lacks_log = node->data.disk_failed || node->data.log_file.restarting;
+    bool lacks_log = orr_node_lacks_log(node);
     uint64_t op;
 
     if (!is_ready_for(node, task) || !has_writes(node, round->needed) ||

@@ -41,7 +41,7 @@ orr_node_is_unchecked(const OrrNode *node, uint16_t slot)
 
 /* Before a restart or failover, the deletion of a moved key may have reached only a replica. If
  * that replica were elected after the target had dropped its copy, the key would be nowhere. So
- * all replicas must first follow this primary. */
+ * all replicas must first follow this primary, and its own disk must have the key. */
 static CheckVerdict
 claim_key(OrrNode *node, OrrEffects *out)
 {
@@ -50,7 +50,8 @@ claim_key(OrrNode *node, OrrEffects *out)
     if (moves->reign_offset == 0) {
         moves->reign_offset = orr_replication_offset(node->replication);
     }
-    if (orr_mates_have(node, ORR_MATES_ELECTABLE, moves->reign_offset)) {
+    if (orr_move_is_synced(node, moves->reign_offset, out) &&
+        orr_mates_have(node, ORR_MATES_ELECTABLE, moves->reign_offset)) {
         return CHECK_HERE;
     }
     orr_replication_ask_acks(node->replication, node->now, out);
@@ -414,7 +415,7 @@ judge(OrrNode *node, const OrrId *shard, const OrrCellName *cell, const Copy *th
     const OrrTransfer *transfer = orr_out_transfer_of(node, cell);
     Copy mine = {0, 0};
 
-    if (transfer != NULL && orr_out_is_under_way(transfer)) {
+    if ((transfer != NULL && orr_out_is_under_way(transfer)) || orr_node_lacks_log(node)) {
         return CHECK_PENDING;
     }
     if (orr_dead_has(node, shard, cell)) {

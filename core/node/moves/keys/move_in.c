@@ -288,9 +288,7 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
     char absent[ORR_ID_HEX_SIZE + 1];
 
     if (!orr_node_leads(node) || node->moves->in->len >= ORR_TRANSFERS_MAX ||
-        orr_node_is_storing_copy(node) ||
-        (node->data.disk_failed && !orr_node_may_lose_data(node)) ||
-        node->now.mono_ns < node->data.paused_until ||
+        orr_node_lacks_log(node) || node->now.mono_ns < node->data.paused_until ||
         (open != NULL && !(open->checked && open->effective)) ||
         orr_map_holds(node, (OrrSlotRange){slot, slot}) ||
         orr_mates_find_absent(node, absent) || orr_back_reopen(node, peer, slot)) {
