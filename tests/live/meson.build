@@ -65,7 +65,7 @@ test('live_clients', find_program('live_clients.py'), args: live_clients_args, s
 orreryd_epoll = configure_file(input: 'on_epoll.in', output: 'orreryd-epoll', copy: true)
 foreach name : ['smoke.sh', 'pressure.sh', 'sessions.py', 'loop.py']
   test('live_epoll_' + name.split('.')[0], find_program('live_' + name), args: orreryd_epoll,
-    suite: on_servers + (name == 'smoke.sh' ? ['long'] : []), is_parallel: false, timeout: 180, depends: orreryd_exe)
+    suite: on_servers + (name.endswith('.sh') ? ['long'] : []), is_parallel: false, timeout: 180, depends: orreryd_exe)
 endforeach
 test('live_clocks', find_program('live_clocks.py'), args: [orreryd_exe, other_clock], suite: on_servers,
   is_parallel: false, timeout: 90)

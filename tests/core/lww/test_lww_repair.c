@@ -118,7 +118,7 @@ watch_repair(Case trial)
 
     T_EQ(renamed, KEYS * (1 + trial.rounds));
     T_EQ(torn, 0);
-    T_TRUE(held_max < 3 * HELD_SIZE_MAX);
+    T_TRUE(held_max < (size_t)3 * HELD_SIZE_MAX);
     T_TRUE(rig_is_equal(&rig));
     rig_clear(&rig);
 }
