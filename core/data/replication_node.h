@@ -39,6 +39,8 @@ void orr_replication_hurry_request(OrrReplication *self, OrrNow now);
 /* While `on`, replicas acknowledge only what they have synced, as with `appendfsync: always`.
  */
 void orr_replication_sync_acks(OrrReplication *self, bool on);
+/* The same holds for this replica alone while it stores a full copy. */
+void orr_replication_set_storing(OrrReplication *self, bool on);
 /* True if the primary waits for an acknowledgement that needs a sync of this replica's log. */
 bool orr_replication_owes_sync(const OrrReplication *self);
 /* The shard has other members, so the backlog may grow to its full size. The loss ledger is

@@ -120,7 +120,8 @@ orr_replication_hurry_request(OrrReplication *self, OrrNow now)
 static bool
 waits_for_disk(const OrrReplication *self)
 {
-    return (self->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS || self->syncs_acks) &&
+    return (self->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS || self->syncs_acks ||
+            self->is_storing) &&
            !ORR_PLANTED(&self->config.settings, ACK_BEFORE_DISK);
 }
 
@@ -128,6 +129,12 @@ void
 orr_replication_sync_acks(OrrReplication *self, bool on)
 {
     self->syncs_acks = on;
+}
+
+void
+orr_replication_set_storing(OrrReplication *self, bool on)
+{
+    self->is_storing = on;
 }
 
 bool

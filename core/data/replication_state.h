@@ -84,6 +84,7 @@ struct OrrReplication {
     bool provisional;           /* see orr_replication_set_provisional() */
     bool ignores_own_epoch;     /* The primary is provisional, and was not elected. */
     bool syncs_acks;            /* orr_replication_sync_acks() */
+    bool is_storing;            /* See orr_replication_set_storing(). */
     bool restored;              /* recovery has begun */
     bool broken_off;            /* and ended early */
 

@@ -111,8 +111,8 @@ may_get_full_copy(const OrrNode *node, const OrrMember *peer)
     OrrReplicationView view;
 
     orr_replication_view(node->replication, &view);
-    return orr_member_is_primary(peer) && !orr_node_may_lose_data(node) && !is_marked(node) &&
-           !view.link_up;
+    return orr_member_is_primary(peer) && !orr_node_may_lose_data(node) &&
+           !(is_marked(node) && node->leaving.departure.is_final) && !view.link_up;
 }
 
 void

@@ -146,7 +146,8 @@ go_on_asking(OrrNode *node, OrrEffects *out)
     /* An operator may remove the old primary as soon as this node has taken over. */
     if (orr_node_is_storing_copy(node) && !node->role.handover.forced) {
         node->role.handover.until = node->now.mono_ns + node->context.lease_length.own_ns;
-    } else if (primary != NULL && primary != orr_node_self(node)) {
+    } else if (primary != NULL && primary != orr_node_self(node) &&
+               (node->role.handover.forced || !orr_node_lacks_log(node))) {
         orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, primary, out);
     }
 }

@@ -161,6 +161,19 @@ orr_node_awaits_voters(OrrNode *node, OrrEffects *out)
     return waits;
 }
 
+/* With another member the hand-over comes first, and a snapshot would delay its vote. */
+static bool
+has_sole_copy_in_memory(const OrrNode *node)
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_copies_can_store(node, mate)) {
+            return false;
+        }
+    }
+    return orr_node_lacks_log(node);
+}
+
 static bool
 has_cause_to_stay(OrrNode *node, OrrEffects *out)
 {
@@ -168,7 +181,7 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
     if (orr_node_awaits_voters(node, out) || orr_node_must_pass_on_vote(node) ||
-        (orr_node_lacks_log(node) && orr_node_is_saving(node)) ||
+        (has_sole_copy_in_memory(node) && orr_node_is_saving(node)) ||
         orr_node_is_storing_copy(node)) {
         return true;
     }
@@ -209,7 +222,8 @@ begin_wait(OrrNode *node)
 OrrStatus
 orr_node_on_leave(OrrNode *node, OrrEffects *out)
 {
-    if (node->life == ORR_LIFE_UP && node->leaving.until == 0 && orr_node_lacks_log(node)) {
+    if (node->life == ORR_LIFE_UP && node->leaving.until == 0 &&
+        has_sole_copy_in_memory(node)) {
         orr_node_retry_log(node, out); /* The disk may work again. */
     }
     if (node->life == ORR_LIFE_UP) {

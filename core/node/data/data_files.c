@@ -3,6 +3,7 @@
 #include "base/like.h"
 #include "data/log_node.h"
 #include "data/replication_node.h"
+#include "membership/tell.h"
 #include "node/internal.h"
 
 static OrrLogMeta
@@ -27,6 +28,18 @@ note_generation(OrrNode *node)
     }
 }
 
+/* A primary that is forgotten lists no write that its replica has acknowledged. One of an
+ * earlier release would stop its stream for lack of acknowledgements. */
+static void
+hold_acks_while_storing(OrrNode *node)
+{
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+
+    orr_replication_set_storing(node->replication, orr_node_is_storing_copy(node) &&
+                                                       !orr_member_is_of_old_release(primary));
+}
+
 /* The new log begins with a snapshot. When that is stored, the disk has all data so far, and a
  * replica acknowledges them even if no further write comes. */
 void
@@ -42,6 +55,7 @@ orr_node_begin_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
     node->data.save.old_size = 0;
     orr_replication_save_deletes(node->replication, node->data.log);
     note_generation(node);
+    hold_acks_while_storing(node);
 }
 
 static void
@@ -56,6 +70,7 @@ fail_log(OrrNode *node, OrrEffects *out)
         node->disk.told = 0;
         node->change++;
         node->data.log_file.restart_due = true;
+        hold_acks_while_storing(node);
         /* Writes behind the failure may yet be stored, but recovery does not reach them. */
         orr_node_revoke_answers(node);
     }
@@ -191,6 +206,7 @@ end_restart(OrrNode *node, OrrEffects *out)
     node->change++;
     if (node->data.log_file.restarting) {
         node->data.log_file.restarting = false;
+        hold_acks_while_storing(node);
         orr_node_promise_again(node, out);
         orr_node_unpark(node);
     }
