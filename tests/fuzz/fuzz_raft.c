@@ -15,6 +15,8 @@ typedef struct Member {
     OrrRaft *raft;
     GByteArray *file; /* the newest generation whose first write succeeded */
     uint32_t generation;
+    GByteArray *older; /* This file counts again if the newest one is removed. */
+    uint32_t older_generation;
     uint64_t op;
     bool op_fails;
     bool full;
@@ -39,6 +41,11 @@ static void
 store(Member *member, const OrrEffect *effect)
 {
     if (effect->store.action == ORR_STORE_REMOVE) {
+        if (effect->store.generation == member->generation) {
+            g_byte_array_append(g_byte_array_set_size(member->file, 0), member->older->data,
+                                member->older->len);
+            member->generation = member->older_generation;
+        }
         return;
     }
     if (effect->store.op != 0) {
@@ -47,6 +54,9 @@ store(Member *member, const OrrEffect *effect)
     }
     if (!member->op_fails) {
         if (effect->store.generation != member->generation) {
+            g_byte_array_append(g_byte_array_set_size(member->older, 0), member->file->data,
+                                member->file->len);
+            member->older_generation = member->generation;
             member->generation = effect->store.generation;
             g_byte_array_set_size(member->file, 0);
         }
@@ -267,6 +277,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     for (size_t i = 0; i < MEMBERS; i++) {
         script.members[i].file = g_byte_array_new();
+        script.members[i].older = g_byte_array_new();
         restart(&script, i, false);
     }
     settle(&script, take(&script) % SETTLE_STEPS_MAX);
@@ -277,6 +288,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         restart(&script, i, false);
         orr_raft_free(script.members[i].raft);
         g_byte_array_unref(script.members[i].file);
+        g_byte_array_unref(script.members[i].older);
     }
     g_queue_clear_full(&script.frames, (GDestroyNotify)g_byte_array_unref);
     orr_effects_free(script.out);

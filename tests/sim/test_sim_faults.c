@@ -26,13 +26,14 @@ note_host(GString *state, const SimHost *host)
     const SimDiskModel *disk = sim_disk_model(host->disk);
     int64_t wall_ms = sim_host_now(host).wall_ms - host->world->now_ns / ORR_NS_PER_MS;
 
-    g_string_append_printf(
-        state,
-        "%s %d %u wall %" PRId64 " drift %" PRId64 " %" PRId64 " disk %u %d %d %u %" PRId64
-        "\n",
-        host->spec->name, (int)host->process, host->slow_milli, (wall_ms + 500) / 1000,
-        host->clock.piece[0].drift_ppb, host->clock.piece[1].drift_ppb, disk->slow_milli,
-        disk->capacity != 0, disk->sync_lies, disk->error_ppm, disk->sync_latency.a);
+    g_string_append_printf(state,
+                           "%s %d %u wall %" PRId64 " drift %" PRId64 " %" PRId64
+                           " disk %u %d %d %u %" PRId64 "\n",
+                           host->spec->name, (int)host->process, host->slow_milli,
+                           (wall_ms + 500) / 1000, host->clock.piece[0].drift_ppb,
+                           host->clock.piece[1].drift_ppb, disk->slow_milli,
+                           disk->capacity != 0 || disk->refuses_snapshots, disk->sync_lies,
+                           disk->error_ppm, disk->sync_latency.a);
 }
 
 static void
