@@ -534,19 +534,22 @@ sim_model_has_async_rest(const ModelKey *key, const ModelHost *first)
            last->risk == MODEL_AT_RISK && !last->merges;
 }
 
+/* Moves do not wait for a forgotten replica, and no voter checks its data. */
+static bool
+may_lack_moves(const ModelHost *host)
+{
+    return host->host->config.settings.unsafe_promotion && host->forgotten_ns > 0;
+}
+
 static void
 begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
 {
     bool may_be_empty = host->host->config.settings.unsafe_promotion || !has_other_copy(host);
 
-    /* Moves do not wait for a forgotten replica, and no voter checks its data. */
-    bool may_lack_moves =
-        host->host->config.settings.unsafe_promotion && host->forgotten_ns > 0;
-
-    if (may_lack_moves || (host->is_forced && host->forgotten_ns > 0)) {
+    if (may_lack_moves(host) || (host->is_forced && host->forgotten_ns > 0)) {
         shard->usurped_ns = host->model->world->now_ns;
     }
-    if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
+    if (host->is_forced || may_lack_moves(host) || (!host->has_copy && may_be_empty)) {
         sim_model_risk_shard(host, &view->shard);
     } else if (!host->has_copy || (shard->leader == host->host->index && host->wiped_ns > 0)) {
         /* Its copy may be from a former primary that has not heard of the failover. */
@@ -643,7 +646,7 @@ sim_model_look(ModelHost *host)
                view.shard_epoch > shard->epoch && shard->leader != host->host->index) {
         /* A new primary replaces the others' data before it serves. */
         risk_last_writes(host, MODEL_IF_LISTED);
-        if (host->is_forced && !host->has_copy) {
+        if ((host->is_forced && !host->has_copy) || may_lack_moves(host)) {
             sim_model_risk_shard(host, &view.shard);
         }
     }
