@@ -97,10 +97,14 @@ promises(OrrElection *election, OrrTime now_ns, const OrrId *except, OrrId *cand
         /* "Rivals": the vote counts beyond its lease, until the shard has a later epoch. */
         bool may_have_won =
             orr_member_counts(member) && member->probe.promised > member->shard->epoch;
+        bool is_promised = member->probe.promised != 0 &&
+                           (member->probe.granted_until > now_ns || may_have_won);
+        /* A restart renews the grants of the stored primaries only. */
+        bool is_deposed =
+            member != members->self && !orr_member_is_primary(member) &&
+            orr_lease_is_held_by(leases_of(election), now_ns, member, member->shard->epoch);
 
-        if (member->probe.promised != 0 &&
-            (member->probe.granted_until > now_ns || may_have_won) &&
-            !orr_id_equal(&member->id, except)) {
+        if ((is_promised || is_deposed) && !orr_id_equal(&member->id, except)) {
             candidates[count++] = member->id;
         }
     }

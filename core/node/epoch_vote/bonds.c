@@ -27,6 +27,23 @@ save_promises(OrrNode *node, const OrrId *candidate)
     bonds_of(node)->promised_at = node->now.mono_ns;
 }
 
+void
+orr_bonds_save_grant(OrrNode *node, const OrrShardRecord *record, OrrEffects *out)
+{
+    OrrMembers *members = node->context.members;
+    const OrrShard *shard = orr_members_shard(members, &record->shard);
+    const OrrMember *holder = shard != NULL ? orr_members_primary_of(members, shard) : NULL;
+
+    if (holder != NULL && holder != members->self && record->epoch >= shard->epoch &&
+        !orr_id_equal(&holder->id, &record->primary) &&
+        holder->probe.granted_until > node->now.mono_ns &&
+        holder->probe.yielded != record->epoch &&
+        !orr_detector_process_dead(node->detector, holder)) {
+        save_promises(node, &holder->id);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
 static void
 on_vote_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEffects *out)
 {

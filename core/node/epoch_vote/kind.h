@@ -122,6 +122,10 @@ void orr_bump_end(OrrNode *node);
 /* bonds.c */
 OrrEffects *orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch,
                                 const OrrId *candidate, OrrEffects *out);
+/* Stores a grant that still runs for the primary that `record` replaces. After a restart the
+ * voter would otherwise take the new primary for its holder. Call it before the record is
+ * stored. */
+void orr_bonds_save_grant(OrrNode *node, const OrrShardRecord *record, OrrEffects *out);
 void orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out);
 void orr_bonds_reset(OrrNode *node);
 /* After FORGET-LOST, the node no longer waits for voters and peers that it cannot name. */

@@ -48,6 +48,7 @@ orr_primary_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEf
     OrrShard claim = *self->shard;
     const OrrId *electors = NULL;
 
+    orr_bonds_save_grant(node, &(OrrShardRecord){claim.id, self->id, epoch, 0}, out);
     claim.primary = self->id;
     claim.epoch = epoch;
     claim.start_offset = node->context.offset;
@@ -317,6 +318,7 @@ orr_primary_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
         on_collision(node, &news->primary.record, false, out);
         return verdict;
     }
+    orr_bonds_save_grant(node, &news->primary.record, out);
     verdict = orr_map_apply(node, news, out);
     if (verdict == ORR_MERGE_CHANGED || verdict == ORR_MERGE_COLLISION) {
         OrrFact fact = {.kind = ORR_FACT_SHARD, .shard = news->primary.record};
