@@ -255,7 +255,7 @@ size_t
 orr_election_promises(OrrElection *election, OrrTime now_ns, const OrrId *except,
                       OrrId *candidates, size_t room)
 {
-    return election->kind->leases == NULL
+    return election->kind->leases == NULL || election->kind->leases->promises == NULL
                ? 0
                : election->kind->leases->promises(election, now_ns, except, candidates, room);
 }

@@ -78,29 +78,42 @@ orr_lease_yield(OrrMember *owner, uint64_t epoch)
     owner->probe.yielded = epoch;
 }
 
-/* A node with an empty disk cannot tell whether it is new or wiped. If it is wiped, a successor
- * of `owner` may still hold its lease. That is possible only if the owner's lease has lapsed,
- * and some other member of the shard is unknown, or has not yet reported that it is a replica.
- */
+bool
+orr_lease_may_have_forgotten(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+                             const OrrMember *except)
+{
+    const OrrContext *context = leases->context;
+
+    if (now_ns - context->boot_ns >= context->lease_length.longest_ns ||
+        orr_imitates(context->settings) || ORR_NAIVE(context->settings, NO_LEASE)) {
+        return false;
+    }
+    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
+        bool is_gone = context->rebooted && (!orr_member_counts(mate) ||
+                                             orr_detector_process_dead(leases->detector, mate));
+
+        if (mate != owner && mate != except && mate != context->members->self &&
+            !mate->probe.is_replica && !is_gone) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An owner with a successor asks for accord, since its lease has lapsed. A node with an empty
+ * disk cannot tell whether it is new or wiped, and may not even know that successor. */
 static bool
 may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                     const OrrPulse *pulse)
 {
     const OrrContext *context = leases->context;
 
-    if (context->rebooted || now_ns - context->boot_ns >= context->lease_length.longest_ns ||
+    if (now_ns - context->boot_ns >= context->lease_length.longest_ns ||
         (pulse->flags & ORR_PULSE_ACCORD) == 0 || orr_imitates(context->settings)) {
         return false;
     }
-    if (!orr_detector_synced(leases->detector)) {
-        return true;
-    }
-    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != owner && mate != context->members->self && !mate->probe.is_replica) {
-            return true;
-        }
-    }
-    return false;
+    return (!context->rebooted && !orr_detector_synced(leases->detector)) ||
+           orr_lease_may_have_forgotten(leases, now_ns, owner, NULL);
 }
 
 /* The primary that this one has replaced may have voted for a successor of `owner`, and that

@@ -34,8 +34,8 @@ orr_bonds_save_grant(OrrNode *node, const OrrShardRecord *record, OrrEffects *ou
     const OrrShard *shard = orr_members_shard(members, &record->shard);
     const OrrMember *holder = shard != NULL ? orr_members_primary_of(members, shard) : NULL;
 
-    if (holder != NULL && holder != members->self && record->epoch >= shard->epoch &&
-        !orr_id_equal(&holder->id, &record->primary) &&
+    if (holder != NULL && holder != members->self && !members->voters_named &&
+        record->epoch >= shard->epoch && !orr_id_equal(&holder->id, &record->primary) &&
         holder->probe.granted_until > node->now.mono_ns &&
         holder->probe.yielded != record->epoch &&
         !orr_detector_process_dead(node->detector, holder)) {
