@@ -301,13 +301,6 @@ orr_replication_has_diverged(const OrrReplication *self, const OrrMessage *reque
                : kinship == ORR_KINSHIP_DIVERGED && judge(self, &asker) == VERDICT_BEHIND;
 }
 
-/* A replica may have applied more than its disk has: its first acknowledgement says so. */
-static bool
-waits_for_disks(const OrrReplication *self)
-{
-    return self->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS || self->syncs_acks;
-}
-
 static void
 answer(OrrReplication *self, Replica *replica, const OrrLineage *asker, bool partial_only,
        OrrEffects *out)
@@ -316,7 +309,7 @@ answer(OrrReplication *self, Replica *replica, const OrrLineage *asker, bool par
     case VERDICT_CONTINUE:
         replica->sent = asker->count > 0 ? asker->offset : 0;
         replica->received = replica->sent;
-        replica->acked = waits_for_disks(self) ? 0 : replica->sent;
+        replica->acked = 0; /* Its disk may lack some of that, and it acknowledges at once. */
         replica->asked = replica->sent;
         send_continue(self, replica, out);
         orr_sync_trace(self, ORR_TRACE_SYNC_PARTIAL, &replica->id, replica->sent, 0, NULL, out);

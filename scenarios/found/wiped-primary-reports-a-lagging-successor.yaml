@@ -19,6 +19,7 @@ cluster:
   settings:
     coordination: raft
     node-timeout: 1s
+    n2: {failover: no}  # It would be elected while RESET waits.
 timeline:
   - 1s: expect n1 answers SET {b}first 1
   - 3s: kill n3

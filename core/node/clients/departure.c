@@ -2,9 +2,8 @@
  *
  * A member first marks itself as leaving, and then asks the others whether they stay. So of two
  * that leave at once, at least one hears of the other. A replica gives way to its primary,
- * whose clients are paused: it withdraws its mark, and asks anew. A replica that nobody has
- * asked need not ask its primary, which cannot count on it yet, unless that was elected with a
- * copy that it may still be storing. Under lww the heartbeats carry the same mark.
+ * whose clients are paused: it withdraws its mark, and asks anew. Under lww the heartbeats
+ * carry the same mark.
  *
  * The question is a QUIESCE with the flag ORR_QUIESCE_ASKS_MATE. `version` is the time of the
  * asker's mark. */
@@ -69,9 +68,7 @@ orr_departure_of_replica(OrrNode *node)
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         if (orr_keyspace_count(node->keyspace) > 0 && orr_copies_has_our_data(node, mate)) {
-            bool is_free = orr_member_is_primary(mate) && mate->shard->start_offset == 0 &&
-                           node->now.mono_ns >= node->leaving.asked_until;
-            OrrSharing answer = is_free ? ORR_SHARING_DONE : orr_departure_ask(node, mate);
+            OrrSharing answer = orr_departure_ask(node, mate);
 
             if (answer == ORR_SHARING_DONE) {
                 result = ORR_QUIESCE_DONE;
@@ -121,7 +118,6 @@ orr_departure_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *messa
     OrrMessage answer = {.type = ORR_MESSAGE_QUIESCED, .move = message->move};
 
     if (message->type == ORR_MESSAGE_QUIESCE) {
-        node->leaving.asked_until = node->now.mono_ns + 2 * orr_client_park_ns(node);
         if (may_get_full_copy(node, peer)) {
             return;
         }

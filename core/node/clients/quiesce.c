@@ -175,9 +175,8 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     bool may_write =
         member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
     const OrrMember *primary = orr_members_primary_of(node->context.members, member->shard);
-    /* An elected primary may still be storing its full copy. */
-    bool may_be_needed =
-        primary == NULL || (member->shard->start_offset > 0 && orr_member_answers(primary));
+    /* The log of the primary may have failed, or may lack the snapshot of a full copy. */
+    bool may_be_needed = primary == NULL || orr_member_answers(primary);
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
     OrrQuiescence answer = has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY;
 

@@ -27,7 +27,6 @@ typedef struct OrrLeaving {
     OrrTime quiesced_until; /* A pause of the clients with this end is that of quiesce.c. */
     OrrTime quiesced_at;    /* That pause began then. */
     bool has_passed_on;     /* Other members of lww have all writes from before that pause. */
-    OrrTime asked_until;    /* A member that leaves may count on this one until then. */
     /* Until then a forgotten node may yet hear that the other members have left with it. */
     OrrTime watches_copies_until;
     bool has_summary;      /* A member has told this forgotten node which data it has. */

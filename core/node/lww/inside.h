@@ -97,6 +97,7 @@ typedef struct OrrLwwInside {
      * before the first step, and ORR_NEVER after the wait. */
     OrrTime listens_until;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
+    bool has_dropped; /* It has deleted a key of a slot that has left, and must sync that. */
     bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
     bool is_drained;  /* A move has taken the last slots, and no others have begun to arrive. */
     uint64_t incarnation;     /* orr_lww_incarnation() at the last sync for a new one */

@@ -108,6 +108,10 @@ on_changed(void *context, const OrrRecord *record)
         list_dropped(node, record);
     }
     orr_expiry_note_first(node, record);
+    /* The slot may come back once all members have confirmed that their old keys are gone. */
+    node->lww.inside->has_dropped |=
+        (record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) &&
+        !orr_node_owns(node, record->slot);
     orr_node_show(node, record);
     if (record->kind != ORR_RECORD_STRING && record->kind != ORR_RECORD_HASH_FIELD) {
         return;
@@ -404,9 +408,10 @@ orr_node_lww_release(OrrNode *node, OrrEffects *out)
         orr_node_lww_sync(node, out);
     }
     if (node->lww.machine != NULL &&
-        (orr_lww_take_sync_request(node->lww.machine) ||
+        (orr_lww_take_sync_request(node->lww.machine) || self->has_dropped ||
          orr_lww_backs_cache(node->lww.machine)) &&
         !node->data.disk_failed) {
+        self->has_dropped = false;
         orr_node_lww_sync(node, out);
     }
     op = MAX(node->data.log_file.op, self->sync_op);

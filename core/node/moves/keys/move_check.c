@@ -479,7 +479,7 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
                !orr_id_equal(&open->peer, &peer->shard->id)) {
         if (!orr_in_hurry(node, &peer->shard->id, move->slot) &&
             ((move->flags & ORR_CHECK_RETURN) == 0 ||
-             (orr_in_is_clean(node, out) &&
+             (orr_missed_has_safe_drops(node) &&
               orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number)))) {
             orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
         }

@@ -4,6 +4,7 @@
  * A slot that is given away leaves the table, and nobody else may know yet whose it is. Whoever
  * forgot that, too, would think that it is still this shard's, and empty: so the table names
  * the last gifts. */
+#include "node/data/copies.h"
 #include "node/moves/keys/move.h"
 
 #include "membership/tell.h"
@@ -501,8 +502,8 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
                 orr_slot_set_has(&moves->called_off, slot) &&
                     orr_member_is_of_old_release(orr_move_primary(node, &open->peer)));
             if (open->state != ORR_OPEN_MIGRATING && open->has_removal &&
-                !orr_node_owns(node, slot)) {
-                moves->thrown = orr_replication_offset(node->replication);
+                !orr_node_owns(node, slot) && !orr_mates_are_caches(node)) {
+                node->strays.dropped_until = orr_replication_offset(node->replication);
             }
             node->role.strays |= is_orphaned;
             g_array_remove_index(moves->open, i);
