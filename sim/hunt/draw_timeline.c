@@ -653,8 +653,9 @@ sim_draw_timeline(SimDraw *draw)
     sim_templates_set(&draw->templates, "last-kind", ends_lww ? "lww" : "async");
     switch_features_on(&self);
     if (is_dense(draw)) {
-        if (!sim_draw_failbacks(&self) && !sim_draw_succession(&self) &&
-            !sim_draw_wipes(&self) && !sim_draw_restores(&self)) {
+        if (!sim_draw_invalid_log(&self) && !sim_draw_failbacks(&self) &&
+            !sim_draw_succession(&self) && !sim_draw_wipes(&self) &&
+            !sim_draw_restores(&self)) {
             draw_dense_commands(&self);
         }
     } else if ((draw->traits & HUNT_UNATTENDED) != 0) {

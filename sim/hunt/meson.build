@@ -15,6 +15,7 @@ sim_sources += files(
   'draw_failback.c',
   'draw_founding.c',
   'draw_interrupted_move.c',
+  'draw_invalid_log.c',
   'draw_long_absence.c',
   'draw_mutation.c',
   'draw_outdated.c',

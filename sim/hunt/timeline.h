@@ -66,9 +66,10 @@ void sim_draw_strike(Timeline *self);
 /* draw_contention.c */
 void sim_draw_contention(Timeline *self);
 
-/* draw_failback.c, draw_restores.c, draw_succession.c and draw_wipes.c each take some of the
- * dense runs that fit them, and return false for the others. */
+/* draw_failback.c, draw_invalid_log.c, draw_restores.c, draw_succession.c and draw_wipes.c each
+ * take some of the dense runs that fit them, and return false for the others. */
 bool sim_draw_failbacks(Timeline *self);
+bool sim_draw_invalid_log(Timeline *self);
 bool sim_draw_restores(Timeline *self);
 extern const SimHuntRow sim_hunt_backups[];
 bool sim_draw_succession(Timeline *self);

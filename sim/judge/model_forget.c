@@ -123,6 +123,26 @@ is_refuted_forget(const SimHost *host, const OrrId *id)
     return false;
 }
 
+/* A node that runs refuses to be forgotten while only failed disks have its data. A dead one
+ * cannot. */
+static void
+discount_unstored_copies(const ModelHost *forgotten)
+{
+    SimModel *model = forgotten->model;
+
+    for (uint32_t i = 0; i < model->world->host_count && !sim_host_lives(forgotten->host);
+         i++) {
+        ModelHost *mate = &model->hosts[i];
+        OrrNodeView view;
+
+        if (mate->shard == forgotten->shard && mate->wiped_ns > 0 &&
+            sim_host_lives(mate->host) && mate->host->node != NULL) {
+            orr_node_view(mate->host->node, sim_host_now(mate->host).mono_ns, &view);
+            mate->has_copy &= !view.disk_failed;
+        }
+    }
+}
+
 static void
 note_forget(const ModelHost *host, const OrrId *id)
 {
@@ -147,6 +167,7 @@ note_forget(const ModelHost *host, const OrrId *id)
         }
         other->is_forgotten = true;
         mark_keys_of(other);
+        discount_unstored_copies(other);
     } else if (other->forgotten_only_by != host->host) {
         other->forgotten_only_by = NULL;
     }
