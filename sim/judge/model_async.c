@@ -190,9 +190,9 @@ move_tip(const ModelSight *sight, ModelWrite *kept, bool is_cache)
     const ModelWrite *fork = common_ancestor(key->tip, kept);
 
     for (ModelWrite *lost = key->tip; lost != fork; lost = lost->parent) {
-        /* Keys move one by one, so a lost disk of the target takes only those that have come.
-         */
-        bool was_separated = lost->is_wiped && lost->shard != sight->host->shard;
+        /* Keys move one by one, so a lost or failed disk at one end takes only some of them. */
+        bool was_separated =
+            (lost->is_wiped || lost->disk_failed) && lost->shard != sight->host->shard;
 
         lost->undone = !is_cache;
         if (!is_cache && !lost->merges && lost->risk != MODEL_AT_RISK && !was_separated) {
