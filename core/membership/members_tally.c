@@ -158,6 +158,9 @@ orr_members_set_primary(OrrMembers *members, const OrrShardRecord *record)
         shard->twin = ORR_ID_NONE;
     } else if (!orr_id_equal(&record->primary, &shard->primary)) {
         shard->twin = shard->primary;
+        if (shard->epoch > 1) { /* The disk has the other claim of this epoch. */
+            shard->kept = shard->keeping = MIN(shard->kept, shard->epoch - 1);
+        }
     }
     shard->primary = record->primary;
     shard->epoch = record->epoch;

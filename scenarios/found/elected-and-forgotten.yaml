@@ -34,7 +34,7 @@ always:
   - at most one winner per epoch
 
 eventually:
-  - within 4500ms of cut: slots of shard a served  # n2 holds back its own vote after its restart
+  - within 4s of cut: slots of shard a served
   - at 13s: slots of shard a served
   - at 24s: slots of shard a served
 

@@ -3,14 +3,14 @@
 #
 # Source: a review of the code.
 #
-# Shows: a restarted primary holds back its own vote.
+# Shows: a voter grants a lease only to a primary that it has stored.
 #
 # Must hold: one node serves.
 
 scenario: full primary forgets its successor
 version: 1
 source: a review of the code
-shows: a restarted primary holds back its own vote
+shows: a voter grants a lease only to a primary that it has stored
 holds: one node serves
 seed: 1
 run: 10s

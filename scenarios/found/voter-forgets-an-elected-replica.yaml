@@ -3,14 +3,14 @@
 #
 # Source: a review of the code.
 #
-# Shows: a restarted voter allows for a primary that it has not stored.
+# Shows: a voter grants a lease only to a primary that it has stored.
 #
 # Must hold: one node serves.
 
 scenario: voter forgets an elected replica
 version: 1
 source: a review of the code
-shows: a restarted voter allows for a primary that it has not stored
+shows: a voter grants a lease only to a primary that it has stored
 holds: one node serves
 seed: 1
 run: 12s

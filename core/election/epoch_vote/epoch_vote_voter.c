@@ -60,14 +60,9 @@ orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMemb
         orr_members_has_missed_removal(context->members, candidate)) {
         return ORR_VOTE_DENIED_LEASE;
     }
-    const OrrMember *primary = orr_members_primary_of(context->members, shard);
-    bool is_enough =
-        agreed && !(context->rebooted && primary != NULL &&
-                    orr_lease_may_have_forgotten(&self->leases, now_ns, primary, candidate));
-
     /* A node that may have lost its disk does not know in which epochs it has voted. */
     return context->knows_minority || context->is_recovering ||
-                   (!is_enough && has_just_booted(context, now_ns))
+                   (!agreed && has_just_booted(context, now_ns))
                ? ORR_VOTE_DENIED_JUST_BOOTED
                : ORR_VOTE_GRANTED;
 }

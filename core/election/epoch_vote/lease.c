@@ -264,11 +264,6 @@ own_grant(const OrrLeases *leases, OrrTime now_ns)
 {
     const OrrMember *self = leases->context->members->self;
 
-    /* Where all members vote, this node may have granted leases to its own successor. */
-    if (leases->context->rebooted && leases->context->settings->voters == ORR_VOTERS_ALL &&
-        orr_lease_may_have_forgotten(leases, now_ns, self, NULL)) {
-        return 0;
-    }
     return leases->has_taken_over && orr_lease_is_held_in(leases, now_ns, self->shard,
                                                           &self->id, NULL, self->shard->epoch)
                ? 0

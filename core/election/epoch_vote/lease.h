@@ -26,13 +26,13 @@
  *               (orr_lease_stands()), and gives no new lease to a primary that may
  *               have a successor (orr_lease_may_grant()).
  *   restarted   Votes are on disk, but leases are not. After a restart a voter elects nobody
- *               for N (epoch_vote_voter.c). Its stored primary may be an old one, so for N it
- * renews no lapsed lease, and follows no consent, while another member of that shard may be the
- * primary. max_voters  If more shards own slots than `max_voters`, a few of them vote, and
- * others may take their votes when slots move. So half of the votes must come from shards that
- * had their vote N ago (epoch_vote.c). added       A shard has a vote as soon as it has slots.
- * Nodes that are cut off from it do not know of it and compute the majority without it. So a
- * majority of the previous voters is needed too, for elections and for leases, until all voters
+ *               for N (epoch_vote_voter.c), and assumes a grant to each stored primary. So it
+ * grants only to a stored one, and stores a grant that outlasts its holder's office. max_voters
+ * If more shards own slots than `max_voters`, a few of them vote, and others may take their
+ * votes when slots move. So half of the votes must come from shards that had their vote N ago
+ * (epoch_vote.c). added       A shard has a vote as soon as it has slots. Nodes that are cut
+ * off from it do not know of it and compute the majority without it. So a majority of the
+ *               previous voters is needed too, for elections and for leases, until all voters
  *               know the new ones or a majority of the previous voters has known them for N
  *               (orr_members_firm_up()). The new voter stores on disk that it is new and
  *               reports it in its probes, so that nodes that restart or join meanwhile do not
@@ -194,12 +194,6 @@ void orr_lease_seek_accord(OrrLeases *leases, OrrTime now_ns, const OrrId *giver
 bool orr_lease_has_accord(OrrLeases *leases, OrrTime now_ns);
 /* Ends the request, whether the voters agreed or not. */
 void orr_lease_end_accord(OrrLeases *leases);
-
-/* True if this voter's last process may have granted a lease to a successor of `owner` that it
- * has not stored. Any member of that shard but `except` may be one, until it says that it is a
- * replica. */
-bool orr_lease_may_have_forgotten(const OrrLeases *leases, OrrTime now_ns,
-                                  const OrrMember *owner, const OrrMember *except);
 
 /* Between the files named above. */
 bool orr_lease_is_held_by(const OrrLeases *leases, OrrTime now_ns, const OrrMember *holder,

@@ -78,42 +78,29 @@ orr_lease_yield(OrrMember *owner, uint64_t epoch)
     owner->probe.yielded = epoch;
 }
 
-bool
-orr_lease_may_have_forgotten(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
-                             const OrrMember *except)
-{
-    const OrrContext *context = leases->context;
-
-    if (now_ns - context->boot_ns >= context->lease_length.longest_ns ||
-        orr_imitates(context->settings) || ORR_NAIVE(context->settings, NO_LEASE)) {
-        return false;
-    }
-    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
-        bool is_gone = context->rebooted && (!orr_member_counts(mate) ||
-                                             orr_detector_process_dead(leases->detector, mate));
-
-        if (mate != owner && mate != except && mate != context->members->self &&
-            !mate->probe.is_replica && !is_gone) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* An owner with a successor asks for accord, since its lease has lapsed. A node with an empty
- * disk cannot tell whether it is new or wiped, and may not even know that successor. */
+/* A node with an empty disk cannot tell whether it is new or wiped. If it is wiped, a successor
+ * of `owner` may still hold its lease. That is possible only if the owner's lease has lapsed,
+ * and some other member of the shard is unknown, or has not yet reported that it is a replica.
+ */
 static bool
 may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                     const OrrPulse *pulse)
 {
     const OrrContext *context = leases->context;
 
-    if (now_ns - context->boot_ns >= context->lease_length.longest_ns ||
+    if (context->rebooted || now_ns - context->boot_ns >= context->lease_length.longest_ns ||
         (pulse->flags & ORR_PULSE_ACCORD) == 0 || orr_imitates(context->settings)) {
         return false;
     }
-    return (!context->rebooted && !orr_detector_synced(leases->detector)) ||
-           orr_lease_may_have_forgotten(leases, now_ns, owner, NULL);
+    if (!orr_detector_synced(leases->detector)) {
+        return true;
+    }
+    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != owner && mate != context->members->self && !mate->probe.is_replica) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The primary that this one has replaced may have voted for a successor of `owner`, and that
@@ -136,22 +123,19 @@ may_have_inherited_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMembe
     return false;
 }
 
-/* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
- * primary answers it: one that does not hear us does not hear the grant either, and would only
- * hold up its successor. */
-/* A restart must not make the voter forget a new primary to which slots have moved. Where all
- * members vote, the winner of an election names no electors, but each move asks for accord. */
+/* After a restart the voter takes the stored primary for the holder of its grant. */
 static bool
-has_stored_claim(const OrrLeases *leases, const OrrShard *shard, const OrrPulse *pulse)
+has_stored_claim(const OrrShard *shard, const OrrPulse *pulse)
 {
     if ((pulse->flags & ORR_PULSE_ELECTED) != 0) {
         return shard->kept >= pulse->shard_epoch;
     }
-    return leases->context->settings->voters != ORR_VOTERS_ALL ||
-           (pulse->flags & ORR_PULSE_ACCORD) == 0 || shard->since <= 1 ||
-           shard->kept >= shard->since;
+    return shard->since <= 1 || shard->kept >= shard->since;
 }
 
+/* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
+ * primary answers it: one that does not hear us does not hear the grant either, and would only
+ * hold up its successor. */
 bool
 orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                     const OrrPulse *pulse)
@@ -163,7 +147,7 @@ orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
     bool elected = (pulse->flags & ORR_PULSE_ELECTED) != 0;
 
     if (leases->context->is_recovering || !orr_accord_agrees(leases, now_ns, owner, pulse) ||
-        !orr_lease_settled(leases) || !has_stored_claim(leases, owner->shard, pulse)) {
+        !orr_lease_settled(leases) || !has_stored_claim(owner->shard, pulse)) {
         return false;
     }
     if (!(orr_members_is_voter(members, members->self) || elected ||
