@@ -278,12 +278,28 @@ move_to_shard(OrrMembers *members, OrrMember *member, OrrShard *shard)
     }
 }
 
+/* The member that leaves may be the only one that has said that its shard runs lww. The next
+ * probe of each mate corrects the assumption. */
+static void
+pass_on_lww(const OrrMembers *members, const OrrMember *member)
+{
+    if (!member->probe.merges || !orr_member_counts(member) || member->shard == NULL) {
+        return;
+    }
+    for (OrrMember *mate = member->shard->mates; mate != NULL; mate = mate->next_mate) {
+        mate->probe.merges |= mate != members->self && mate->role != ORR_ROLE_WITNESS;
+    }
+}
+
 static void
 take_record(OrrMembers *members, OrrTime now_ns, OrrMember *member,
             const OrrMemberRecord *record)
 {
     OrrShard *shard = orr_members_shard(members, &record->shard);
 
+    if (record->state == ORR_MEMBER_FORGOTTEN || shard != member->shard) {
+        pass_on_lww(members, member);
+    }
     count_out(members, member);
     members->addresses_stale |= record->state == ORR_MEMBER_FORGOTTEN ||
                                 member->state == ORR_MEMBER_FORGOTTEN ||
@@ -416,6 +432,7 @@ orr_members_forget(OrrMembers *members, OrrTime now_ns, OrrMember *member)
     if (ORR_PLANTED(members->settings, TOMBSTONES_SHORT)) {
         ban = 60 * ORR_NS_PER_S;
     }
+    pass_on_lww(members, member);
     orr_members_set_state(members, member, ORR_MEMBER_FORGOTTEN);
     member->ban_until = now_ns + ban;
     member->probe.was_new_voter = false;

@@ -158,9 +158,10 @@ orr_members_set_primary(OrrMembers *members, const OrrShardRecord *record)
         shard->twin = ORR_ID_NONE;
     } else if (!orr_id_equal(&record->primary, &shard->primary)) {
         shard->twin = shard->primary;
-        if (shard->epoch > 1) { /* The disk has the other claim of this epoch. */
-            shard->kept = shard->keeping = MIN(shard->kept, shard->epoch - 1);
-        }
+    }
+    /* A twin has its `since` from an epoch for which the disk names the other claimant. */
+    if (shard->since > 1 && !orr_id_equal(&record->primary, &shard->primary)) {
+        shard->kept = shard->keeping = MIN(shard->kept, shard->since - 1);
     }
     shard->primary = record->primary;
     shard->epoch = record->epoch;

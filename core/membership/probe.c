@@ -32,6 +32,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, bool lacks_voters_state, uint
     pulse->offset = orr_offset_in_history(context);
     pulse->members_digest = orr_members_digest(context->members);
     if (orr_members_has_unsaved_departures(context->members) ||
+        (context->has_unsaved_ban && !context->members->voters_named) ||
         (lacks_voters_state && context->members->has_unsaved_voters)) {
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }

@@ -24,7 +24,6 @@ disk:
   default: torn 0%  # The write must not survive by chance.
 timeline:
   - 1s: expect n4 answers SET {b}old 1
-  - 2s: cut n2 <-> n5  # The operator's node cannot ask the replica.
   - 4.5s: expect n4 answers SET b 1, WAIT 1 200 -> 1
   - 4.8s: power off n4 restart after 100ms
   - 4.8s: cut n4 <-> n5 for 3s

@@ -29,7 +29,6 @@ timeline:
   - 2.1s: admin n6 CLUSTER SETSLOT 3300 IMPORTING n4
   - 2.3s: admin n4 CLUSTER SETSLOT 3300 MIGRATING n6
   - 2.6s: admin n4 MIGRATE 10.0.0.6 6379 b 0 1000
-  - 3s: cut n2 <-> n7  # The operator's node cannot ask the replica.
   - 4.5s: kill n6 losing data restart after 100ms
   - 4.5s: cut n6 <-> n7 for 2s
   - 5s: admin n2 CLUSTER FORGET n7

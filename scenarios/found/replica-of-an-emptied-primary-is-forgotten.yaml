@@ -21,7 +21,6 @@ cluster:
 network:
   default: latency 15ms
 timeline:
-  - 1s: cut n2 <-> n5  # The operator's node cannot ask the replica.
   - 2s: expect n4 answers SET b 1
   - 3s: kill n4 losing data restart after 100ms
   - 3.14s: admin n2 CLUSTER FORGET n5

@@ -97,14 +97,10 @@ promises(OrrElection *election, OrrTime now_ns, const OrrId *except, OrrId *cand
         /* "Rivals": the vote counts beyond its lease, until the shard has a later epoch. */
         bool may_have_won =
             orr_member_counts(member) && member->probe.promised > member->shard->epoch;
-        bool is_promised = member->probe.promised != 0 &&
-                           (member->probe.granted_until > now_ns || may_have_won);
-        /* A restart renews the grants of the stored primaries only. */
-        bool is_deposed =
-            member != members->self && !orr_member_is_primary(member) &&
-            orr_lease_is_held_by(leases_of(election), now_ns, member, member->shard->epoch);
 
-        if ((is_promised || is_deposed) && !orr_id_equal(&member->id, except)) {
+        if (member->probe.promised != 0 &&
+            (member->probe.granted_until > now_ns || may_have_won) &&
+            !orr_id_equal(&member->id, except)) {
             candidates[count++] = member->id;
         }
     }
@@ -123,6 +119,7 @@ resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t ca
 {
     const OrrContext *context = election->context;
     OrrMember *chosen = orr_members_find(context->members, &election->vote_for);
+    bool are_deposed = false;
 
     if (chosen != NULL && chosen != context->members->self &&
         election->vote_epoch > chosen->shard->epoch) {
@@ -139,8 +136,12 @@ resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t ca
     for (size_t i = 0; i < candidate_count; i++) {
         OrrMember *candidate = orr_members_find(context->members, &candidates[i]);
 
-        if (candidate == NULL) { /* the promise may be for any shard */
+        if (orr_id_is_none(&candidates[i])) {
+            are_deposed = true;
+        } else if (candidate == NULL) { /* the promise may be for any shard */
             leases_of(election)->bound_until = now_ns + context->lease_length.longest_ns;
+        } else if (are_deposed) {
+            candidate->probe.granted_until = now_ns + context->lease_length.longest_ns;
         } else if (!orr_member_is_primary(candidate)) {
             orr_lease_promise(leases_of(election), now_ns, candidate, election->vote_epoch,
                               context->lease_length.longest_ns);

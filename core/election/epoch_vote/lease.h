@@ -27,11 +27,12 @@
  *               have a successor (orr_lease_may_grant()).
  *   restarted   Votes are on disk, but leases are not. After a restart a voter elects nobody
  *               for N (epoch_vote_voter.c), and assumes a grant to each stored primary. So it
- * grants only to a stored one, and stores a grant that outlasts its holder's office. max_voters
- * If more shards own slots than `max_voters`, a few of them vote, and others may take their
- * votes when slots move. So half of the votes must come from shards that had their vote N ago
- * (epoch_vote.c). added       A shard has a vote as soon as it has slots. Nodes that are cut
- * off from it do not know of it and compute the majority without it. So a majority of the
+ *               grants only to a stored one, and stores the grant of one that is deposed.
+ *   max_voters  If more shards own slots than `max_voters`, a few of them vote, and others may
+ *               take their votes when slots move. So half of the votes must come from shards
+ *               that had their vote N ago (epoch_vote.c).
+ *   added       A shard has a vote as soon as it has slots. Nodes that are cut off from it do
+ *               not know of it and compute the majority without it. So a majority of the
  *               previous voters is needed too, for elections and for leases, until all voters
  *               know the new ones or a majority of the previous voters has known them for N
  *               (orr_members_firm_up()). The new voter stores on disk that it is new and

@@ -91,6 +91,7 @@ typedef struct OrrContext {
     int64_t clock_stepped_ms;   /* by how much a new clock has followed its peers */
     uint64_t reserved_epoch;    /* The primary claims this epoch once its lease is renewed. */
     bool has_unsaved_slots;     /* Its disk lacks that slots were taken from their owner. */
+    bool has_unsaved_ban;       /* The disk lacks a member that has been forgotten. */
     bool awaits_fuller_replica; /* It is empty, and another replica may have the data. */
     bool moves_keys;            /* Its shard may hold keys of a move that has not ended. */
     bool may_be_wiped;          /* It has met a running cluster with a new disk. */

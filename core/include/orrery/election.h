@@ -234,8 +234,7 @@ ORR_API bool orr_election_has_accord(OrrElection *election, OrrTime now_ns);
 /* Ends the request, whether the voters agreed or not. */
 ORR_API void orr_election_end_accord(OrrElection *election);
 /* Lists up to `room` candidates to which a vote still binds this node, or which may have won
- * with it unnoticed, and former primaries whose grants still run. Returns their number. The
- * node stores them with each vote. */
+ * with it unnoticed, and returns their number. The node stores them with each vote. */
 ORR_API size_t orr_election_promises(OrrElection *election, OrrTime now_ns, const OrrId *except,
                                      OrrId *candidates, size_t room);
 /* Lends the voters that elected this node and may not know of its victory yet, and returns

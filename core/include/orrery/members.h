@@ -74,7 +74,9 @@ typedef struct OrrShard {
     bool may_run_lww; /* The Raft log has allowed the shard to change to lww. */
     /* A replica that does not have the data up to this offset may not replace the primary. */
     uint64_t required_offset;
-    uint64_t required_since;     /* `since` had this value when that offset was set. */
+    uint64_t required_since; /* `since` had this value when that offset was set. */
+    /* A replica that is silent to its primary has at most this offset; 0: none is silent. */
+    uint64_t stale_bound;
     bool primary_lacks_required; /* The primary has reported less since then. */
     bool has_restarted;          /* This process has seen a member change its incarnation. */
 } OrrShard;
@@ -121,6 +123,7 @@ typedef struct OrrProbe {
     /* That request showed data from before a loss, after which this primary has taken writes.
      * Only an operator may choose between the two histories. */
     bool has_diverged;
+    bool is_ban_confirmed;  /* It is forgotten, and a majority of the voters has stored that. */
     bool keeps_data;        /* It has said that it is no cache. */
     bool has_other_voters;  /* Its setting `voters` differs from this node's, or may differ. */
     bool has_told_settings; /* The two fields above are from a message of this life. */

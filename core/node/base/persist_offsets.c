@@ -189,7 +189,7 @@ orr_persist_lacks_offset(const OrrPersist *persist, const OrrMembers *members,
         if (mate != members->self && !orr_member_is_primary(mate) && !mate->no_failover &&
             orr_member_is_stale(mate) && !orr_member_answers(mate) &&
             mate->probe.suspicion != ORR_SUSPICION_DEAD &&
-            mate->offset >= stored_offset(persist, shard)) {
+            MAX(mate->offset, shard->stale_bound) >= stored_offset(persist, shard)) {
             return true;
         }
     }

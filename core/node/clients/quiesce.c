@@ -165,6 +165,16 @@ ignores_question(const OrrNode *node, const OrrClient *client, const OrrMember *
            !orr_member_is_overdue(node, member) && !orr_node_may_lose_data(node);
 }
 
+/* An elected primary may still be storing its full copy. */
+static bool
+may_lack_log(const OrrNode *node, const OrrMember *primary)
+{
+    bool has_failed =
+        primary == orr_node_self(node) ? node->data.disk_failed : primary->probe.disk_failed;
+
+    return (primary->shard->start_offset > 0 || has_failed) && orr_member_answers(primary);
+}
+
 /* The last member of a shard may go, but it must know that it is the last: only then
  * does it list its keys. */
 bool
@@ -175,8 +185,7 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     bool may_write =
         member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
     const OrrMember *primary = orr_members_primary_of(node->context.members, member->shard);
-    /* The log of the primary may have failed, or may lack the snapshot of a full copy. */
-    bool may_be_needed = primary == NULL || orr_member_answers(primary);
+    bool may_be_needed = primary == NULL || may_lack_log(node, primary);
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
     OrrQuiescence answer = has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY;
 

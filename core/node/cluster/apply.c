@@ -56,6 +56,15 @@ stop_stream(OrrNode *node, const OrrId *member)
     }
 }
 
+static void
+note_ban(OrrNode *node, OrrMember *member)
+{
+    node->context.has_unsaved_ban = node->life == ORR_LIFE_UP;
+    if (member != NULL) {
+        member->probe.is_ban_confirmed = false;
+    }
+}
+
 static OrrMerge
 forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
 {
@@ -73,6 +82,7 @@ forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
             orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &member->id, "by an administrator",
                            out);
             verdict = ORR_MERGE_FORGOTTEN;
+            note_ban(node, member);
             node->saved.members_at = node->now.mono_ns; /* A restart must not undo it. */
         }
     }
@@ -86,6 +96,7 @@ merge_member(OrrNode *node, const OrrMemberRecord *record)
         orr_members_merge_member(node->context.members, node->now.mono_ns, record);
 
     if (verdict == ORR_MERGE_FORGOTTEN) {
+        note_ban(node, orr_members_find(node->context.members, &record->id));
         stop_stream(node, &record->id);
     }
     return verdict;

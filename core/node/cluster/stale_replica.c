@@ -39,12 +39,23 @@ take_required_offset(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse
     }
 }
 
+/* The replica may have gone on following its primary after this voter last heard it. */
+static void
+note_stale_bound(const OrrMember *peer, const OrrPulse *pulse)
+{
+    if (orr_member_is_primary(peer) && pulse->voters_state != ORR_VOTERS_UNKNOWN &&
+        (peer->shard->stale_bound == 0 || pulse->required_offset == 0)) {
+        peer->shard->stale_bound = MAX(pulse->required_offset, 1) - 1;
+    }
+}
+
 void
 orr_stale_replica_on_pulse(OrrNode *node, OrrMember *peer, const OrrMessage *message)
 {
     const OrrMembers *members = node->context.members;
 
     if (message->type != ORR_MESSAGE_PONG) {
+        note_stale_bound(peer, &message->pulse);
         take_required_offset(node, peer, &message->pulse);
         node->context.has_unsaved_offset =
             orr_member_is_primary(peer) && orr_members_is_voter(members, members->self) &&

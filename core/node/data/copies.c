@@ -1,5 +1,6 @@
 #include "node/data/copies.h"
 
+#include "base/like.h"
 #include "data/replication_node.h"
 #include "membership/tell.h"
 #include "node/base/coordinator.h"
@@ -44,13 +45,22 @@ orr_mates_are_caches(const OrrNode *node)
     return true;
 }
 
+/* A Raft log applies a FORGET only when a majority has stored it. */
+static bool
+is_banned_everywhere(const OrrNode *node, const OrrMember *member)
+{
+    return member->probe.is_ban_confirmed || node->consensus != NULL ||
+           orr_imitates(&node->config.settings);
+}
+
 bool
 orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member)
 {
     const OrrMember *self = orr_node_self(node);
 
     if (set == ORR_MATES_NONE || member == self || member->shard != self->shard ||
-        !orr_member_counts(member) || member->role == ORR_ROLE_WITNESS) {
+        (!orr_member_counts(member) && is_banned_everywhere(node, member)) ||
+        member->role == ORR_ROLE_WITNESS) {
         return false;
     }
     return member->state == ORR_MEMBER_ALIVE ||

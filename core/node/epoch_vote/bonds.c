@@ -16,15 +16,39 @@ bonds_of(const OrrNode *node)
     return &orr_vote_state(node)->bonds;
 }
 
-static void
-save_promises(OrrNode *node, const OrrId *candidate)
+static bool
+holds_grant(const OrrNode *node, const OrrMember *member, uint64_t epoch)
 {
-    OrrId ids[PROMISES_MAX] = {*candidate};
-    size_t others = orr_election_promises(node->election, node->now.mono_ns, candidate, ids + 1,
-                                          PROMISES_MAX - 1);
+    return member != orr_node_self(node) && member->probe.granted_until > node->now.mono_ns &&
+           member->probe.yielded != epoch && !orr_detector_process_dead(node->detector, member);
+}
 
-    orr_persist_promises(node->persist, ids, 1 + others);
-    bonds_of(node)->promised_at = node->now.mono_ns;
+/* The list has the candidates, an empty id, and the deposed primaries whose grants still run.
+ * `candidate` and `deposed` are about to become such, or are NULL. */
+static void
+save_promises(OrrNode *node, const OrrId *candidate, const OrrMember *deposed)
+{
+    const OrrMembers *members = node->context.members;
+    OrrId ids[2 * PROMISES_MAX] = {candidate != NULL ? *candidate : ORR_ID_NONE};
+    size_t count = candidate != NULL;
+    size_t end;
+
+    count += orr_election_promises(node->election, node->now.mono_ns,
+                                   candidate != NULL ? candidate : &ORR_ID_NONE, ids + count,
+                                   PROMISES_MAX - count);
+    end = count + 1;
+    for (size_t i = 0; i < members->count && end < G_N_ELEMENTS(ids); i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member == deposed ||
+            (member->probe.promised == 0 && !orr_member_is_primary(member) &&
+             holds_grant(node, member, member->shard->epoch))) {
+            ids[end++] = member->id;
+        }
+    }
+    count = end > count + 1 ? end : count;
+    orr_persist_promises(node->persist, ids, count);
+    bonds_of(node)->promised_at = count > 0 ? node->now.mono_ns : ORR_NEVER;
 }
 
 void
@@ -34,12 +58,10 @@ orr_bonds_save_grant(OrrNode *node, const OrrShardRecord *record, OrrEffects *ou
     const OrrShard *shard = orr_members_shard(members, &record->shard);
     const OrrMember *holder = shard != NULL ? orr_members_primary_of(members, shard) : NULL;
 
-    if (holder != NULL && holder != members->self && !members->voters_named &&
-        record->epoch >= shard->epoch && !orr_id_equal(&holder->id, &record->primary) &&
-        holder->probe.granted_until > node->now.mono_ns &&
-        holder->probe.yielded != record->epoch &&
-        !orr_detector_process_dead(node->detector, holder)) {
-        save_promises(node, &holder->id);
+    if (holder != NULL && !members->voters_named && record->epoch >= shard->epoch &&
+        !orr_id_equal(&holder->id, &record->primary) &&
+        holds_grant(node, holder, record->epoch)) {
+        save_promises(node, NULL, holder);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
@@ -74,7 +96,7 @@ orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch, const OrrId *c
         OrrSavedVote vote = {vote_epoch, *candidate};
 
         orr_persist_vote(node->persist, &vote);
-        save_promises(node, candidate);
+        save_promises(node, candidate, NULL);
     }
     return orr_persist_commit(node->persist, now, on_vote_stored, node, vote_epoch, out);
 }
@@ -83,16 +105,9 @@ orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch, const OrrId *c
 static void
 forget_promises(OrrNode *node, OrrEffects *out)
 {
-    OrrTime now_ns = node->now.mono_ns;
-    OrrId candidate;
-
-    if (now_ns - node->context.lease_length.longest_ns <= bonds_of(node)->promised_at) {
-        return;
-    }
-    bonds_of(node)->promised_at = now_ns;
-    if (orr_election_promises(node->election, now_ns, &ORR_ID_NONE, &candidate, 1) == 0) {
-        bonds_of(node)->promised_at = ORR_NEVER;
-        orr_persist_promises(node->persist, NULL, 0);
+    if (node->now.mono_ns - node->context.lease_length.longest_ns >
+        bonds_of(node)->promised_at) {
+        save_promises(node, NULL, NULL);
         orr_persist_write(node->persist, node->now, out);
     }
 }
@@ -317,9 +332,13 @@ on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow 
 {
     OrrNode *node = owner;
 
+    bonds_of(node)->departure_writes--;
     if (status == ORR_OK) {
+        bool had_unsaved_ban = node->context.has_unsaved_ban;
+
         node->context.members->departures_kept = departures;
-        if (node->context.members->departed_count > 0) {
+        node->context.has_unsaved_ban &= bonds_of(node)->departure_writes > 0;
+        if (node->context.members->departed_count > 0 || had_unsaved_ban) {
             tell_voters(node, now.mono_ns, out);
         }
     } else {
@@ -338,7 +357,8 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
     size_t forgotten = members->count - members->counting;
 
     if ((bonds_of(node)->departures_saved == members->departures &&
-         bonds_of(node)->forgotten_saved == forgotten) ||
+         bonds_of(node)->forgotten_saved == forgotten &&
+         (!node->context.has_unsaved_ban || bonds_of(node)->departure_writes > 0)) ||
         (bonds_of(node)->departures_saved == NOT_SAVED && !in_time)) {
         return;
     }
@@ -351,9 +371,34 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
     }
     bonds_of(node)->departures_saved = members->departures;
     bonds_of(node)->forgotten_saved = forgotten;
+    bonds_of(node)->departure_writes++;
     orr_persist_departed(node->persist, members, node->now.mono_ns);
     (void)orr_persist_commit(node->persist, node->now, on_departures_stored, node,
                              members->departures, out);
+}
+
+static bool
+has_stored_ban(const OrrMembers *members, const OrrMember *voter, const void *banned)
+{
+    return voter == members->self ||
+           voter->probe.same_map_at > ((const OrrMember *)banned)->forgotten_at;
+}
+
+/* A forgotten replica can still be elected by voters that do not know of its ban. */
+static void
+confirm_bans(OrrNode *node)
+{
+    OrrMembers *members = node->context.members;
+
+    for (OrrMember *mate = members->self->shard->mates;
+         mate != NULL && members->counting < members->count; mate = mate->next_mate) {
+        if (!orr_member_counts(mate) && !mate->probe.is_ban_confirmed &&
+            !node->context.has_unsaved_ban &&
+            orr_members_agree(members, has_stored_ban, mate)) {
+            mate->probe.is_ban_confirmed = true;
+            members->change++; /* A move may have waited for it. */
+        }
+    }
 }
 
 static void
@@ -438,6 +483,7 @@ orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
     if (node->role.forgotten) { /* If the others admit it again, its vote is a new one. */
         orr_members_note_forgotten_voter(node->context.members, orr_node_self(node));
     }
+    confirm_bans(node);
     if (moment != ORR_STORE_STILL) {
         save_voters(node, in_time, out);
         save_departures(node, in_time, out);

@@ -35,11 +35,12 @@ typedef struct OrrBonds {
     uint64_t departures_saved; /* members->departures, the same */
     uint64_t seats_told;       /* The voters were probed after this OrrMembers.seats_change. */
     bool lacked_members; /* At the boot the disk named fewer members than it counted voters. */
-    size_t old_tombstones; /* At a start without CONFIG, STATE had this many. */
-    bool new_voter_saved;  /* the disk says that this node's vote is a fresh one */
-    OrrTime promised_at;   /* of the last promise on disk; ORR_NEVER: there is none */
-    bool stores_setting;   /* A new `voters` is being written. */
-    bool writing;          /* claims */
+    size_t old_tombstones;     /* At a start without CONFIG, STATE had this many. */
+    bool new_voter_saved;      /* the disk says that this node's vote is a fresh one */
+    OrrTime promised_at;       /* of the last promise on disk; ORR_NEVER: there is none */
+    unsigned departure_writes; /* So many writes of the forgotten members are under way. */
+    bool stores_setting;       /* A new `voters` is being written. */
+    bool writing;              /* claims */
     bool failed;
 } OrrBonds;
 
