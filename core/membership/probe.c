@@ -32,7 +32,6 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, bool lacks_voters_state, uint
     pulse->offset = orr_offset_in_history(context);
     pulse->members_digest = orr_members_digest(context->members);
     if (orr_members_has_unsaved_departures(context->members) ||
-        (context->has_unsaved_ban && !context->members->voters_named) ||
         (lacks_voters_state && context->members->has_unsaved_voters)) {
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }
@@ -53,6 +52,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, bool lacks_voters_state, uint
     pulse->restore_stage = context->restore_stage;
     pulse->shrunk_ms = context->shrunk_ms;
     pulse->is_forgotten = context->is_forgotten;
+    pulse->has_unsaved_ban = context->has_unsaved_ban && !context->members->voters_named;
     pulse->has_mixed_voters = context->has_mixed_voters;
     pulse->more_flags |=
         (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
@@ -437,6 +437,9 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                                       (same_slots || orr_members_vote_in_person(members));
     }
     peer->probe.same_map_at = same_members && same_slots ? now_ns : peer->probe.same_map_at;
+    if (same_members && is_complete && pulse->has_unsaved_ban == 0) {
+        peer->probe.same_bans_at = now_ns;
+    }
     peer->probe.slots_digest = pulse->slots_digest;
     peer->probe.had_same_slots |= same_slots;
     peer->probe.serves_same_slots |=

@@ -35,6 +35,7 @@ static const Field FIELDS[] = {
     FIELD(27, ORR_BODY_PULSE, pulse.voters_digest),
     FIELD(27, ORR_BODY_VOTE, vote.voters_digest),
     FIELD(28, ORR_BODY_PULSE, pulse.has_unsaved_offset),
+    FIELD(29, ORR_BODY_PULSE, pulse.has_unsaved_ban),
     FIELD(32, ORR_BODY_PULSE, pulse.log.id),
     FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
     FIELD(34, ORR_BODY_PULSE, pulse.log.reign),
@@ -49,7 +50,7 @@ static const Field FIELDS[] = {
 };
 
 #define FIELD_SIZE_MAX (2u + 8u)                /* no field is an id so far */
-#define BYTE_FIELDS 9u                          /* So many have one byte. */
+#define BYTE_FIELDS 10u                         /* So many have one byte. */
 #define SHORT_FIELDS 3u                         /* So many of a pulse have two or four bytes. */
 #define PULSE_FIELDS (G_N_ELEMENTS(FIELDS) - 5) /* A pulse has more than any other body. */
 static_assert((PULSE_FIELDS * FIELD_SIZE_MAX) - BYTE_FIELDS * 7 - SHORT_FIELDS * 4 + 2 <=

@@ -399,6 +399,7 @@ typedef struct OrrPulse {
     /* Optional field of a voter's PONG to a primary: the voter cannot store that a silent
      * replica of that primary is too old. */
     uint8_t has_unsaved_offset;
+    uint8_t has_unsaved_ban; /* Optional field: that of OrrContext. */
 } OrrPulse;
 
 typedef enum OrrRefusal {

@@ -77,6 +77,7 @@ typedef struct OrrShard {
     uint64_t required_since; /* `since` had this value when that offset was set. */
     /* A replica that is silent to its primary has at most this offset; 0: none is silent. */
     uint64_t stale_bound;
+    uint64_t stale_bound_in;     /* The primary last confirmed that in this incarnation. */
     bool primary_lacks_required; /* The primary has reported less since then. */
     bool has_restarted;          /* This process has seen a member change its incarnation. */
 } OrrShard;
@@ -153,6 +154,7 @@ typedef struct OrrProbe {
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */
     /* At this time it last reported the members and slots that this node knew; or 0. */
     OrrTime same_map_at;
+    OrrTime same_bans_at; /* It then knew the same members, and had stored all bans. */
     /* These are the sending times of the last probes with ORR_PULSE_MERGES that went to the
      * member, that it answered, and that it answered with this node's map of slots. */
     struct {

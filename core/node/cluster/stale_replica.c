@@ -39,13 +39,22 @@ take_required_offset(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse
     }
 }
 
-/* The replica may have gone on following its primary after this voter last heard it. */
+/* The replica may have gone on following its primary after this voter last heard it. A primary
+ * that has restarted names no offset at first, although the replica is still silent. */
 static void
 note_stale_bound(const OrrMember *peer, const OrrPulse *pulse)
 {
-    if (orr_member_is_primary(peer) && pulse->voters_state != ORR_VOTERS_UNKNOWN &&
-        (peer->shard->stale_bound == 0 || pulse->required_offset == 0)) {
-        peer->shard->stale_bound = MAX(pulse->required_offset, 1) - 1;
+    OrrShard *shard = peer->shard;
+
+    if (!orr_member_is_primary(peer) || pulse->voters_state == ORR_VOTERS_UNKNOWN) {
+        return;
+    }
+    if (pulse->required_offset != 0) {
+        shard->stale_bound =
+            shard->stale_bound != 0 ? shard->stale_bound : pulse->required_offset - 1;
+        shard->stale_bound_in = peer->incarnation;
+    } else if (shard->stale_bound_in == peer->incarnation) {
+        shard->stale_bound = 0;
     }
 }
 

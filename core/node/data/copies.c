@@ -45,11 +45,13 @@ orr_mates_are_caches(const OrrNode *node)
     return true;
 }
 
-/* A Raft log applies a FORGET only when a majority has stored it. */
+/* A Raft log applies a FORGET only when a majority has stored it. `lowest-id` asks no majority.
+ */
 static bool
 is_banned_everywhere(const OrrNode *node, const OrrMember *member)
 {
-    return member->probe.is_ban_confirmed || node->consensus != NULL ||
+    return member->probe.is_ban_confirmed || node->context.members->voters_named ||
+           node->config.settings.coordination == ORR_COORDINATION_LOWEST_ID ||
            orr_imitates(&node->config.settings);
 }
 

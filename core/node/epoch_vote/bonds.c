@@ -326,6 +326,28 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
     }
 }
 
+/* A move may wait for this voter's next probe at the primary of a forgotten replica. */
+static void
+tell_of_bans(OrrNode *node, OrrTime now_ns, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count && orr_members_is_voter(members, members->self);
+         i++) {
+        const OrrMember *member = members->list[i];
+        OrrMember *primary;
+
+        if (orr_member_counts(member) ||
+            now_ns - member->forgotten_at > orr_heartbeat_ns(&node->context)) {
+            continue;
+        }
+        primary = orr_members_primary_of(members, member->shard);
+        if (primary != NULL && primary != members->self && primary->probe.sent != now_ns) {
+            orr_detector_probe(node->detector, now_ns, primary, out);
+        }
+    }
+}
+
 static void
 on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow now,
                      OrrEffects *out)
@@ -334,11 +356,12 @@ on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow 
 
     bonds_of(node)->departure_writes--;
     if (status == ORR_OK) {
-        bool had_unsaved_ban = node->context.has_unsaved_ban;
-
         node->context.members->departures_kept = departures;
-        node->context.has_unsaved_ban &= bonds_of(node)->departure_writes > 0;
-        if (node->context.members->departed_count > 0 || had_unsaved_ban) {
+        if (node->context.has_unsaved_ban && bonds_of(node)->departure_writes == 0) {
+            node->context.has_unsaved_ban = false;
+            tell_of_bans(node, now.mono_ns, out);
+        }
+        if (node->context.members->departed_count > 0) {
             tell_voters(node, now.mono_ns, out);
         }
     } else {
@@ -381,7 +404,7 @@ static bool
 has_stored_ban(const OrrMembers *members, const OrrMember *voter, const void *banned)
 {
     return voter == members->self ||
-           voter->probe.same_map_at > ((const OrrMember *)banned)->forgotten_at;
+           voter->probe.same_bans_at > ((const OrrMember *)banned)->forgotten_at;
 }
 
 /* A forgotten replica can still be elected by voters that do not know of its ban. */

@@ -29,7 +29,7 @@ orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (mate->state != ORR_MEMBER_ALIVE &&
+        if (mate->state != ORR_MEMBER_ALIVE && orr_member_counts(mate) &&
             orr_mates_include(node, ORR_MATES_ELECTABLE, mate)) {
             orr_id_format(&mate->id, id);
             return true;
