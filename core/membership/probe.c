@@ -26,13 +26,14 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, bool lacks_voters_state, uint
 {
     OrrContext *context = detector->context;
     const OrrMember *self = context->members->self;
+    bool has_unsaved_ban = context->has_unsaved_ban && !context->members->voters_named;
 
     pulse->current_epoch = context->current_epoch;
     pulse->shard_epoch = self->shard->epoch;
     pulse->offset = orr_offset_in_history(context);
     pulse->members_digest = orr_members_digest(context->members);
     if (orr_members_has_unsaved_departures(context->members) ||
-        (lacks_voters_state && context->members->has_unsaved_voters)) {
+        (lacks_voters_state && (context->members->has_unsaved_voters || has_unsaved_ban))) {
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }
     pulse->slots_digest = orr_slotmap_digest(context->slotmap);
@@ -52,7 +53,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, bool lacks_voters_state, uint
     pulse->restore_stage = context->restore_stage;
     pulse->shrunk_ms = context->shrunk_ms;
     pulse->is_forgotten = context->is_forgotten;
-    pulse->has_unsaved_ban = context->has_unsaved_ban && !context->members->voters_named;
+    pulse->has_unsaved_ban = has_unsaved_ban;
     pulse->has_mixed_voters = context->has_mixed_voters;
     pulse->more_flags |=
         (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
@@ -408,10 +409,26 @@ assume_lww_of_failed(const OrrMembers *members)
     }
 }
 
+/* A late pulse may be from before the change to lww. Only the answer to a later probe is not.
+ */
+static void
+note_merging(OrrTime now_ns, OrrProbe *probe, const OrrMessage *message)
+{
+    if ((message->pulse.more_flags & ORR_PULSE_MERGES) != 0) {
+        probe->merges = true;
+        probe->merged_at = now_ns;
+    } else if (probe->merged_at == 0 || (message->type == ORR_MESSAGE_PONG &&
+                                         message->pulse.probe >= (uint64_t)probe->merged_at)) {
+        probe->merges = false;
+        probe->merged_at = 0;
+    }
+}
+
 static void
 note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
-                   const OrrPulse *pulse)
+                   const OrrMessage *message)
 {
+    const OrrPulse *pulse = &message->pulse;
     OrrMembers *members = detector->context->members;
     bool same_members = pulse->members_digest == orr_members_digest(members);
     bool same_slots = pulse->slots_digest == orr_slotmap_digest(detector->context->slotmap);
@@ -449,7 +466,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
         pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
     if (is_complete) {
         peer->probe.disk_failed = (pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0;
-        peer->probe.merges = (pulse->more_flags & ORR_PULSE_MERGES) != 0;
+        note_merging(now_ns, &peer->probe, message);
     }
     if ((pulse->more_flags & ORR_PULSE_MISSES_LWW) != 0) {
         assume_lww_of_failed(members);
@@ -480,7 +497,7 @@ orr_detector_on_pulse(OrrDetector *detector, OrrTime now_ns, const OrrAddress *f
     peer->pulse_at = now_ns;
     orr_members_set_face(peer, pulse->hostname, pulse->tls_port,
                          (pulse->flags & ORR_PULSE_NO_FAILOVER) != 0);
-    note_what_it_knows(detector, now_ns, peer, pulse);
+    note_what_it_knows(detector, now_ns, peer, message);
     if (message->type == ORR_MESSAGE_PONG) {
         on_answer(detector, now_ns, peer, message, out);
         return;

@@ -154,6 +154,7 @@ typedef struct OrrProbe {
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */
     /* At this time it last reported the members and slots that this node knew; or 0. */
     OrrTime same_map_at;
+    OrrTime merged_at;    /* It last said at this time that it runs lww; or 0. */
     OrrTime same_bans_at; /* It then knew the same members, and had stored all bans. */
     /* These are the sending times of the last probes with ORR_PULSE_MERGES that went to the
      * member, that it answered, and that it answered with this node's map of slots. */

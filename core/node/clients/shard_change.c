@@ -40,12 +40,12 @@ needs_fresh_answer(const OrrNode *node)
     return node->context.members->voters_named || node->era.kind->streams;
 }
 
-/* The others stop waiting for a member of lww as soon as they hear of its new shard. */
+/* The others stop waiting for a member of lww as soon as they hear of its new shard. A shard
+ * without slots may get some before a restart brings this member back. */
 static bool
 has_stopped_writes(OrrNode *node)
 {
     return !node->era.kind->merges || orr_node_is_primary(node) ||
-           orr_node_self(node)->shard->slot_count == 0 ||
            node->era.kind->stop_writes(node, node->now.mono_ns + orr_client_park_ns(node));
 }
 

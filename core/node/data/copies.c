@@ -47,8 +47,8 @@ orr_mates_are_caches(const OrrNode *node)
 
 /* A Raft log applies a FORGET only when a majority has stored it. `lowest-id` asks no majority.
  */
-static bool
-is_banned_everywhere(const OrrNode *node, const OrrMember *member)
+bool
+orr_mates_is_banned(const OrrNode *node, const OrrMember *member)
 {
     return member->probe.is_ban_confirmed || node->context.members->voters_named ||
            node->config.settings.coordination == ORR_COORDINATION_LOWEST_ID ||
@@ -61,7 +61,7 @@ orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member)
     const OrrMember *self = orr_node_self(node);
 
     if (set == ORR_MATES_NONE || member == self || member->shard != self->shard ||
-        (!orr_member_counts(member) && is_banned_everywhere(node, member)) ||
+        (!orr_member_counts(member) && orr_mates_is_banned(node, member)) ||
         member->role == ORR_ROLE_WITNESS) {
         return false;
     }

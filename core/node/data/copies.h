@@ -59,5 +59,7 @@ OrrMember *orr_copies_contact(const OrrNode *node, const OrrShard *shard);
 /* True if this node is a cache, and no member of its shard has said otherwise. Moves then wait
  * for no replica, because a successor drops the keys of open slots. */
 bool orr_mates_are_caches(const OrrNode *node);
+/* True if no majority can elect this forgotten member. */
+bool orr_mates_is_banned(const OrrNode *node, const OrrMember *member);
 
 #endif

@@ -2,6 +2,7 @@
  * elected, how many have a vote. */
 #include "membership/members.h"
 #include "node/cluster/other_settings.h"
+#include "node/data/copies.h"
 #include "node/epoch_vote/kind.h"
 
 #define VOTERS_FEW 64u
@@ -407,19 +408,26 @@ has_stored_ban(const OrrMembers *members, const OrrMember *voter, const void *ba
            voter->probe.same_bans_at > ((const OrrMember *)banned)->forgotten_at;
 }
 
-/* A forgotten replica can still be elected by voters that do not know of its ban. */
+/* A forgotten replica can still be elected by voters that do not know of its ban. So moves wait
+ * for it, and the ban does not end, until a majority has stored it. */
 static void
 confirm_bans(OrrNode *node)
 {
     OrrMembers *members = node->context.members;
+    OrrTime soon = node->now.mono_ns + 2 * orr_heartbeat_ns(&node->context);
 
     for (OrrMember *mate = members->self->shard->mates;
          mate != NULL && members->counting < members->count; mate = mate->next_mate) {
-        if (!orr_member_counts(mate) && !mate->probe.is_ban_confirmed &&
-            !node->context.has_unsaved_ban &&
+        if (orr_member_counts(mate) || mate == members->self ||
+            orr_mates_is_banned(node, mate)) {
+            continue;
+        }
+        if (!node->context.has_unsaved_ban &&
             orr_members_agree(members, has_stored_ban, mate)) {
             mate->probe.is_ban_confirmed = true;
             members->change++; /* A move may have waited for it. */
+        } else if (mate->ban_until < soon) {
+            mate->ban_until = soon + ORR_NS_PER_S; /* Gossip tells it in whole seconds. */
         }
     }
 }

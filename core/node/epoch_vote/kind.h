@@ -69,8 +69,9 @@ typedef struct OrrVoteState {
     OrrTime added_stored_at; /* A majority of the voters has had the claim since then; or 0. */
     OrrTime skipped_at;      /* added.c: when this primary skipped the epochs of rivals; or 0 */
 
-    OrrTime
-        merging_members_at; /* merging_members.c looks at the members again after this time. */
+    /* merging_members.c looks at the members again after this time, or this change of them. */
+    OrrTime merging_members_at;
+    uint64_t merging_members_seen;
     OrrBonds bonds;
     OrrChange change;
     uint64_t

@@ -44,9 +44,12 @@ orr_merging_members_settle(OrrNode *node, OrrEffects *out)
     bool has_lww_member = false;
 
     node->context.merges = node->era.kind->merges || node->era.announces_lww;
-    if (node->now.mono_ns < state->merging_members_at) {
+    /* The first probe after a member is declared failed must have the flag. */
+    if (node->now.mono_ns < state->merging_members_at &&
+        (!node->saved.has_lww_member || state->merging_members_seen == members->change)) {
         return;
     }
+    state->merging_members_seen = members->change;
     state->merging_members_at = node->now.mono_ns + orr_heartbeat_ns(&node->context);
     node->context.misses_lww = false;
     for (size_t i = 0; i < members->count; i++) {

@@ -212,7 +212,8 @@ judge_standing(const OrrNode *node)
     if (!context->settings->failover) {
         return ORR_STANDING_SWITCHED_OFF;
     }
-    if (context->disk_failed) { /* It could win, but would never apply that entry. */
+    /* It could win, but would never apply that entry, or would return to its former shard. */
+    if (context->disk_failed || orr_persist_is_changing_data(node->persist)) {
         return ORR_STANDING_DISK_FAILED;
     }
     standing = replaces_forgotten_primary(node)

@@ -1,0 +1,33 @@
+# Voters without the extensions of the bus hear of a FORGET with full disks, and restart. They had seemed to confirm
+# the ban, so keys moved without the replica that they then elected.
+#
+# Source: a review of the code.
+#
+# Shows: a voter confirms a ban only from its disk.
+#
+# Must hold: no moved key is lost.
+
+scenario: unstored ban without bus extensions
+version: 1
+source: a review of the code
+shows: a voter confirms a ban only from its disk
+holds: no moved key is lost
+seed: 1
+run: 22s
+cluster:
+  nodes: n1..n6
+  shards: {a: n1 n2, b: n3, c: n4, d: n5, e: n6}
+  settings: {node-timeout: 2s, n4..n6: {bus-extensions: no}}
+workload:
+  - kv: clients 1 rate 20/s keys uniform 20 only slots 6000..6003 mix set 1 until 1s
+timeline:
+  - 1s: isolate n2 for 4s
+  - 1s: disk full n4 n5 n6 for 4s
+  - 1.1s: forget n2 on n1
+  - 1.5s: migrate slots 6000..6003 from n3 to n1
+  - 4.9s: power off n1 n3 restart after 8s
+  - 5s: kill n4 n5 n6 restart after 0s
+always:
+  - the data model explains every answer and the final data
+finally:
+  - no acknowledged write is lost
