@@ -6,6 +6,9 @@
 # Shows: a restart of the primary keeps the bound of a silent replica.
 #
 # Must hold: writes succeed.
+#
+# With `coordination: raft` the result differs: the restarted node needs an entry of the log, and two of three
+# voters cannot store it.
 
 scenario: primary restarts beside a stored stale replica
 version: 1

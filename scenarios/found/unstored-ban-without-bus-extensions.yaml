@@ -6,6 +6,8 @@
 # Shows: a voter confirms a ban only from its disk.
 #
 # Must hold: no moved key is lost.
+#
+# With `coordination: raft` the result differs: a node without the extensions does not start.
 
 scenario: unstored ban without bus extensions
 version: 1

@@ -6,6 +6,8 @@
 # Shows: an unstored ban delays only moves.
 #
 # Must hold: the wiped node serves.
+#
+# With `coordination: raft` the result differs: of three voters one is wiped and one is full, so no entry commits.
 
 scenario: wiped node beside a voter with an unstored ban
 version: 1
