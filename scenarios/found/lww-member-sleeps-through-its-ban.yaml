@@ -27,4 +27,7 @@ timeline:
   - 9s: kill n1 restart after 4s
   - 10.1s: meet n2 via n3
   - 12s: expect n2 answers SET b lost -> MOVED
+  - 13.0015s: expect n2 answers SET b lost -> MOVED  # n1 answers probes again, but has not told its era
   - 15.5s: expect n1 answers GET b -> nil
+always:
+  - no lww member serves beside an async primary

@@ -286,6 +286,8 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT("always: no stamp repeats or goes back", HUNT_LWW, HUNT_LWW_UNJUDGED),
     EXPECT("always: every conflict is listed", HUNT_LWW, HUNT_LWW_UNJUDGED),
     EXPECT("always: sums agree exactly when data do", HUNT_LWW, HUNT_LWW_UNJUDGED),
+    EXPECT("always: no lww member serves beside an async primary", HUNT_LWW | HUNT_PRIMARY,
+           HUNT_TWO_SERVERS | HUNT_FORCED),
     EXPECT("eventually: within 1900ms of {before-start}: every wait has a cause",
            HUNT_UNATTENDED, HUNT_NEEDS_REPAIR),
     EXPECT("eventually: within 1400ms of {before-operators}: every wait has a cause",

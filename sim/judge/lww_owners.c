@@ -1,7 +1,8 @@
-/* lww_owners.c - no two shards serve a slot at the same time, also under lww.
+/* lww_owners.c - an lww member shares a slot only with the lww members of its own shard.
  *
  * invariant.h watches primaries. Other members serve without a lease, so they are compared with
- * each node of another shard that has another map of slots. */
+ * each node of another shard that has another map of slots, and with an async primary of their
+ * own shard. */
 #include "lww_state.h"
 
 /* A MEET ends a FORGET before a member that is cut off has heard of either. */
@@ -21,15 +22,19 @@ check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
     const OrrNodeView *theirs = sim_host_view(other);
     uint64_t version;
 
-    if (theirs == NULL || orr_id_equal(&ours->shard, &theirs->shard) ||
-        member->spec->cluster != other->spec->cluster) {
+    if (theirs == NULL || member->spec->cluster != other->spec->cluster) {
+        return;
+    }
+    bool is_mate = orr_id_equal(&ours->shard, &theirs->shard);
+
+    if (is_mate && (lww_machine(other) != NULL || theirs->role != ORR_ROLE_PRIMARY)) {
         return;
     }
     bool has_same_slots = ours->slots_digest == theirs->slots_digest;
     bool has_outsider = is_outsider(world, member, has_same_slots);
 
     has_outsider |= is_outsider(world, other, has_same_slots);
-    if (has_same_slots || has_outsider) {
+    if ((has_same_slots && !is_mate) || has_outsider) {
         return;
     }
     OrrSlotsRecord claim;
@@ -45,9 +50,11 @@ check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
                  ORR_OK;) {
             if (sim_host_serves(other, rival.range.first, &version) &&
                 sim_host_serves(member, rival.range.first, &version)) {
-                sim_lww_violate(world, SIM_CHECK_ONE_SERVER_PER_SLOT,
-                                "slot %u is served by %s and by %s of another shard",
-                                rival.range.first, member->spec->name, other->spec->name);
+                sim_lww_violate(
+                    world, is_mate ? SIM_CHECK_ONE_KIND_SERVES : SIM_CHECK_ONE_SERVER_PER_SLOT,
+                    "slot %u is served by %s and by %s%s", rival.range.first,
+                    member->spec->name, other->spec->name,
+                    is_mate ? ", which does not run lww" : " of another shard");
             }
         }
     }

@@ -20,6 +20,10 @@ const SimRow sim_grammar_lww[] = {
      "With lww, two members have equal running sums if they have the same versions, and only "
      "then. Checked each second",
      "sums agree exactly when data do", RULE, NULL},
+    {SIM_CHECK_ONE_KIND_SERVES, C, "no lww member serves beside an async primary",
+     "While a shard changes its replication, no member accepts writes under lww at the same "
+     "time as its primary does under async or cache. Forgotten members are left out",
+     "no lww member serves beside an async primary", RULE, NULL},
 
     {SIM_CHECK_LWW_EQUAL, C, "lww replicas [of <of:shard>] are equal",
      "The live members of each shard show the same values and expiries. For a key that was "

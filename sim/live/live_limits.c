@@ -21,6 +21,7 @@ unseen_kind(SimSentenceKind check)
     case SIM_CHECK_STAMPS_RISE:
     case SIM_CHECK_CONFLICTS_LISTED:
     case SIM_CHECK_SUMS_AGREE:
+    case SIM_CHECK_ONE_KIND_SERVES:
     case SIM_CHECK_LWW_EQUAL:
     case SIM_CHECK_LAST_WRITE_WINS:
     case SIM_CHECK_CONFLICTS:

@@ -21,6 +21,25 @@ may_have_old_slots(const OrrNode *node)
            !orr_detector_synced(node->detector) && !orr_node_is_alone(node);
 }
 
+/* The probes of a mate that has restarted arrive before its status. */
+static bool
+has_restarted_mate_ahead(const OrrNode *node)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    for (guint i = 0; i < mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
+        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+        if (member != NULL && mate->incarnation < member->incarnation &&
+            orr_member_can(member, ORR_CAN_LWW) && member->offset > orr_node_lww_offset(node) &&
+            node->now.mono_ns - member->pulse_at < node->config.settings.node_timeout_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* All members of one era have the same offset. So if other nodes have seen a greater one, this
  * member is from a backup or has missed its ban, and a silent mate may have a later era. */
 static bool
@@ -29,7 +48,8 @@ may_have_missed_era(const OrrNode *node)
     const OrrLwwInside *self = node->lww.inside;
     OrrShard *shard = orr_node_self(node)->shard;
 
-    if (orr_node_lww_offset(node) >= orr_required_offset(shard)) {
+    if (orr_node_lww_offset(node) >= orr_required_offset(shard) &&
+        !has_restarted_mate_ahead(node)) {
         return false;
     }
     for (guint i = 0; i < self->mates->len; i++) {

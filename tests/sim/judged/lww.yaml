@@ -21,6 +21,7 @@ timeline:
 always:
   - at most one node serves writes of a slot
   - no stamp repeats or goes back
+  - no lww member serves beside an async primary
   - no deleted key returns
   - every conflict is listed
   - sums agree exactly when data do
