@@ -207,6 +207,7 @@ test_hunt_draws_dense_runs(void)
     unsigned small_steps = 0;
     unsigned successions = 0;
     unsigned wipes = 0;
+    unsigned invalid_logs = 0;
 
     for (uint64_t number = 1; number <= DRAWS / 6; number++) {
         SimDraft *draft = sim_hunt_draw(number, SIM_HUNT_DENSE, NULL, NULL);
@@ -218,13 +219,17 @@ test_hunt_draws_dense_runs(void)
                                             text, 0, 0);
         /* These runs hold up the frames of a move that begins at once. */
         bool is_failback = g_regex_match_simple("- 1001ms: +(migrate|rebalance) ", text, 0, 0);
-        bool is_aimed = is_succession || is_wipe || is_failback;
+        /* These runs give a few commands while a log lacks its snapshot. */
+        bool lacks_snapshot =
+            g_regex_match_simple("- 2000ms: +disk full \\w+ at snapshots", text, 0, 0);
+        bool is_aimed = is_succession || is_wipe || is_failback || lacks_snapshot;
         SimScenario *dense = scenario_of(number, SIM_HUNT_DENSE, NULL);
         SimScenario *small = scenario_of(number, SIM_HUNT_SMALL, NULL);
 
         g_assert(dense != NULL && small != NULL);
         T_TRUE(dense->shard_count <= 4);
         successions += is_succession;
+        invalid_logs += lacks_snapshot;
         wipes += is_wipe && strstr(text, " losing disk") != NULL;
         dense_steps += is_aimed ? 0 : dense->action_count;
         small_steps += is_aimed ? 0 : small->action_count;
@@ -235,6 +240,7 @@ test_hunt_draws_dense_runs(void)
     T_TRUE(dense_steps > 2 * small_steps);
     T_TRUE(successions > 0);
     T_TRUE(wipes > 0);
+    T_TRUE(invalid_logs > 0);
 }
 
 /* An unattended run has a death without a restart, and judges the waits before it settles. */
