@@ -3,14 +3,14 @@
 #
 # Source: a review of the code.
 #
-# Shows: a ban lasts until a majority has stored it.
+# Shows: a move waits until a majority has stored that the replica is gone.
 #
 # Must hold: no moved key is lost.
 
 scenario: ban ends before it is stored
 version: 1
 source: a review of the code
-shows: a ban lasts until a majority has stored it
+shows: a move waits until a majority has stored that the replica is gone
 holds: no moved key is lost
 seed: 1
 run: 22s

@@ -3,14 +3,14 @@
 #
 # Source: a review of the code.
 #
-# Shows: only a primary that hears a majority extends a ban.
+# Shows: a ban ends on time at every node.
 #
 # Must hold: the shard is served.
 
 scenario: isolated replica extends a ban
 version: 1
 source: a review of the code
-shows: only a primary that hears a majority extends a ban
+shows: a ban ends on time at every node
 holds: the shard is served
 seed: 1
 run: 70s

@@ -3,14 +3,14 @@
 #
 # Source: a review of the code.
 #
-# Shows: a ban that a majority has stored ends on time.
+# Shows: a ban ends on time at every node.
 #
 # Must hold: the shard is served.
 
 scenario: replica with a full disk extends a ban
 version: 1
 source: a review of the code
-shows: a ban that a majority has stored ends on time
+shows: a ban ends on time at every node
 holds: the shard is served
 seed: 1
 run: 60s

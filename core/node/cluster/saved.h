@@ -19,6 +19,12 @@ typedef struct OrrSaved {
         uint64_t saved; /* The disk has so many of these changes. */
         bool failed;
     } needed;
+    /* The ban of a mate may end before a majority has stored it. A restart forgets both values,
+     * so the node asks again. */
+    struct {
+        OrrTime at;        /* The last such ban ended at this time. */
+        bool is_confirmed; /* A majority has had the same members on disk since then. */
+    } ended_bans;
     struct {
         uint64_t count; /* This counts the calls of orr_node_save_claims(). */
         bool failed;

@@ -47,12 +47,26 @@ orr_mates_are_caches(const OrrNode *node)
 
 /* A Raft log applies a FORGET only when a majority has stored it. `lowest-id` asks no majority.
  */
+static bool
+confirms_bans(const OrrNode *node)
+{
+    return !node->context.members->voters_named &&
+           node->config.settings.coordination != ORR_COORDINATION_LOWEST_ID &&
+           !orr_imitates(&node->config.settings);
+}
+
 bool
 orr_mates_is_banned(const OrrNode *node, const OrrMember *member)
 {
-    return member->probe.is_ban_confirmed || node->context.members->voters_named ||
-           node->config.settings.coordination == ORR_COORDINATION_LOWEST_ID ||
-           orr_imitates(&node->config.settings);
+    return member->probe.is_ban_confirmed || !confirms_bans(node);
+}
+
+bool
+orr_mates_has_purged_replica(const OrrNode *node)
+{
+    return !node->saved.ended_bans.is_confirmed &&
+           orr_node_self(node)->shard->expired_bans != 0 && confirms_bans(node) &&
+           !orr_mates_are_caches(node);
 }
 
 bool
@@ -84,7 +98,8 @@ orr_node_is_safe(const OrrNode *node, uint64_t position, OrrHolders need)
 {
     OrrHolders has = node->era.kind->holders(node, position);
 
-    return (has.disk || !need.disk) && has.copies >= need.copies && has.all >= need.all;
+    return (has.disk || !need.disk) && has.copies >= need.copies && has.all >= need.all &&
+           (need.all != ORR_MATES_ELECTABLE || !orr_mates_has_purged_replica(node));
 }
 
 uint32_t

@@ -402,51 +402,44 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
 }
 
 static bool
-has_stored_ban(const OrrMembers *members, const OrrMember *voter, const void *banned)
+has_stored_bans(const OrrMembers *members, const OrrMember *voter, const void *since)
 {
-    (void)members;
-    return voter->probe.same_bans_at > ((const OrrMember *)banned)->forgotten_at;
+    return voter == members->self || voter->probe.same_bans_at > *(const OrrTime *)since;
 }
 
+/* True if a majority has had this node's list of members on disk after that time. */
 static bool
-is_heard(const OrrMembers *members, const OrrMember *voter, const void *unused)
+are_bans_stored(const OrrNode *node, OrrTime since)
 {
-    (void)unused;
-    return voter == members->self || orr_member_answers(voter);
-}
-
-/* A node that hears no majority would still have the ban after the others have ended it. */
-static void
-extend_ban(const OrrNode *node, OrrMember *mate)
-{
-    OrrTime soon = node->now.mono_ns + 2 * orr_heartbeat_ns(&node->context);
-
-    if (node->now.mono_ns < mate->ban_until && mate->ban_until < soon &&
-        orr_node_is_primary(node) && orr_members_agree(node->context.members, is_heard, NULL)) {
-        mate->ban_until = soon + ORR_NS_PER_S; /* Gossip tells it in whole seconds. */
-    }
+    return !node->context.has_unsaved_ban &&
+           orr_members_agree(node->context.members, has_stored_bans, &since);
 }
 
 /* A forgotten replica can still be elected by voters that do not know of its ban. So moves wait
- * for it, and its primary extends the ban, until a majority has stored it. */
+ * until a majority has stored that it is gone, also if the ban ends first. */
 static void
 confirm_bans(OrrNode *node)
 {
     OrrMembers *members = node->context.members;
 
-    members->self->probe.same_bans_at = node->context.has_unsaved_ban ? 0 : node->now.mono_ns;
     for (OrrMember *mate = members->self->shard->mates;
          mate != NULL && members->counting < members->count; mate = mate->next_mate) {
         if (orr_member_counts(mate) || mate == members->self ||
             orr_mates_is_banned(node, mate)) {
             continue;
         }
-        if (!orr_members_agree(members, has_stored_ban, mate)) {
-            extend_ban(node, mate);
-        } else if (!node->context.has_unsaved_ban) {
+        if (are_bans_stored(node, mate->forgotten_at)) {
             mate->probe.is_ban_confirmed = true;
             members->change++; /* A move may have waited for it. */
+        } else if (mate->ban_until <= node->now.mono_ns) {
+            node->saved.ended_bans.is_confirmed = false;
+            node->saved.ended_bans.at = node->now.mono_ns;
         }
+    }
+    if (orr_mates_has_purged_replica(node) &&
+        are_bans_stored(node, node->saved.ended_bans.at)) {
+        node->saved.ended_bans.is_confirmed = true;
+        members->change++;
     }
 }
 

@@ -21,23 +21,19 @@ may_have_old_slots(const OrrNode *node)
            !orr_detector_synced(node->detector) && !orr_node_is_alone(node);
 }
 
-/* The probes of a mate that has restarted arrive before its status. */
+/* The probes of a primary that has restarted arrive before its status. The offset of another
+ * member proves nothing, because it may be from a history that a failover has ended. */
 static bool
-has_restarted_mate_ahead(const OrrNode *node)
+has_restarted_primary_ahead(const OrrNode *node)
 {
-    const GArray *mates = node->lww.inside->mates;
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+    const OrrLwwMate *mate = primary != NULL ? orr_node_lww_mate(node, &primary->id) : NULL;
 
-    for (guint i = 0; i < mates->len; i++) {
-        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
-        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
-
-        if (member != NULL && mate->incarnation < member->incarnation &&
-            orr_member_can(member, ORR_CAN_LWW) && member->offset > orr_node_lww_offset(node) &&
-            node->now.mono_ns - member->pulse_at < node->config.settings.node_timeout_ns) {
-            return true;
-        }
-    }
-    return false;
+    return mate != NULL && mate->incarnation < primary->incarnation &&
+           orr_member_can(primary, ORR_CAN_LWW) &&
+           primary->offset > orr_node_lww_offset(node) &&
+           node->now.mono_ns - primary->pulse_at < node->config.settings.node_timeout_ns;
 }
 
 /* All members of one era have the same offset. So if other nodes have seen a greater one, this
@@ -49,7 +45,7 @@ may_have_missed_era(const OrrNode *node)
     OrrShard *shard = orr_node_self(node)->shard;
 
     if (orr_node_lww_offset(node) >= orr_required_offset(shard) &&
-        !has_restarted_mate_ahead(node)) {
+        !has_restarted_primary_ahead(node)) {
         return false;
     }
     for (guint i = 0; i < self->mates->len; i++) {

@@ -46,6 +46,9 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
     if (ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         return true;
     }
+    if (set == ORR_MATES_ELECTABLE && number > 0 && orr_mates_has_purged_replica(node)) {
+        return false;
+    }
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 

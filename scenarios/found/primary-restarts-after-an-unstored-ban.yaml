@@ -1,0 +1,34 @@
+# The ban of a replica ends while most voters have full disks, and its primary restarts. A later move did not wait for
+# that replica, which these voters elected after a restart.
+#
+# Source: a review of the code.
+#
+# Shows: the wait for the voters begins anew after a restart.
+#
+# Must hold: no moved key is lost.
+
+scenario: primary restarts after an unstored ban
+version: 1
+source: a review of the code
+shows: the wait for the voters begins anew after a restart
+holds: no moved key is lost
+seed: 1
+run: 28s
+cluster:
+  nodes: n1..n6
+  shards: {a: n1 n2, b: n3, c: n4, d: n5, e: n6}
+  settings: {node-timeout: 2s, forget: 2s}
+workload:
+  - kv: clients 1 rate 20/s keys uniform 20 only slots 6000..6003 mix set 1 until 1s
+timeline:
+  - 1s: isolate n2 for 7s
+  - 1s: disk full n4 n5 n6 for 7s
+  - 1.1s: forget n2 on n1
+  - 6s: restart n1
+  - 6.8s: migrate slots 6000..6003 from n3 to n1
+  - 7.9s: power off n1 n3 restart after 8s
+  - 8s: kill n4 n5 n6 restart after 0s
+always:
+  - the data model explains every answer and the final data
+finally:
+  - no acknowledged write is lost
