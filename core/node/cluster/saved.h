@@ -19,8 +19,8 @@ typedef struct OrrSaved {
         uint64_t saved; /* The disk has so many of these changes. */
         bool failed;
     } needed;
-    /* The ban of a mate may end before a majority has stored it. A restart forgets both values,
-     * so the node asks again. */
+    /* The ban of a mate may end before a majority has stored it. A restart may also lose a ban,
+     * so the node starts without a confirmation. */
     struct {
         OrrTime at;        /* The last such ban ended at this time. */
         bool is_confirmed; /* A majority has had the same members on disk since then. */

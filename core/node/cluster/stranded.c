@@ -52,11 +52,12 @@ orr_stranded_on_forgotten(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* A member of lww also counts as loading while it accepts no writes, but it has its data. */
 static bool
 has_more_to_list(const OrrNode *node)
 {
-    return node->role.forgotten && !node->leaving.has_listed_all && !node->context.loading &&
-           !orr_node_may_lose_data(node);
+    return node->role.forgotten && !node->leaving.has_listed_all &&
+           !(node->context.loading && node->era.kind->streams) && !orr_node_may_lose_data(node);
 }
 
 /* A restart empties the ledger. The node then lists again, unless nothing was missing. */

@@ -62,11 +62,10 @@ orr_mates_is_banned(const OrrNode *node, const OrrMember *member)
 }
 
 bool
-orr_mates_has_purged_replica(const OrrNode *node)
+orr_mates_may_be_unknown(const OrrNode *node)
 {
-    return !node->saved.ended_bans.is_confirmed &&
-           orr_node_self(node)->shard->expired_bans != 0 && confirms_bans(node) &&
-           !orr_mates_are_caches(node);
+    return !node->saved.ended_bans.is_confirmed && !orr_node_is_alone(node) &&
+           confirms_bans(node) && !orr_mates_are_caches(node);
 }
 
 bool
@@ -99,7 +98,7 @@ orr_node_is_safe(const OrrNode *node, uint64_t position, OrrHolders need)
     OrrHolders has = node->era.kind->holders(node, position);
 
     return (has.disk || !need.disk) && has.copies >= need.copies && has.all >= need.all &&
-           (need.all != ORR_MATES_ELECTABLE || !orr_mates_has_purged_replica(node));
+           (need.all != ORR_MATES_ELECTABLE || !orr_mates_may_be_unknown(node));
 }
 
 uint32_t

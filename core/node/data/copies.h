@@ -61,8 +61,8 @@ OrrMember *orr_copies_contact(const OrrNode *node, const OrrShard *shard);
 bool orr_mates_are_caches(const OrrNode *node);
 /* True if no majority can elect this forgotten member. */
 bool orr_mates_is_banned(const OrrNode *node, const OrrMember *member);
-/* True if voters may still elect a former mate whose tombstone this node has purged. It counts
- * as one of ORR_MATES_ELECTABLE that has nothing. */
-bool orr_mates_has_purged_replica(const OrrNode *node);
+/* True if voters may still elect a former mate whose tombstone this node has purged, or has
+ * lost in a restart. That mate counts as one of ORR_MATES_ELECTABLE that has nothing. */
+bool orr_mates_may_be_unknown(const OrrNode *node);
 
 #endif

@@ -436,7 +436,9 @@ confirm_bans(OrrNode *node)
             node->saved.ended_bans.at = node->now.mono_ns;
         }
     }
-    if (orr_mates_has_purged_replica(node) &&
+    /* A node without its files counts too few voters until it has compared its tables. */
+    if (orr_mates_may_be_unknown(node) && !orr_node_has_lost_peers(node) &&
+        orr_detector_synced(node->detector) &&
         are_bans_stored(node, node->saved.ended_bans.at)) {
         node->saved.ended_bans.is_confirmed = true;
         members->change++;

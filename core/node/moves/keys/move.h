@@ -54,6 +54,7 @@
 #include "node/base/proposals.h"
 #include "node/base/receipt.h"
 #include "node/base/slot_set.h"
+#include "node/data/copies.h"
 #include "node/internal.h"
 #include "node/moves/migrate.h"
 
@@ -418,8 +419,12 @@ bool orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number);
 static inline const char *
 orr_open_why_unknown(const OrrNode *node)
 {
-    return node->data.disk_failed ? ORR_ERROR_DISK_FAILED
-                                  : "ERR the replicas of this shard do not answer; try again";
+    if (node->data.disk_failed) {
+        return ORR_ERROR_DISK_FAILED;
+    }
+    return orr_mates_may_be_unknown(node)
+               ? "ERR most voters have not stored the members of the cluster; try again"
+               : "ERR the replicas of this shard do not answer; try again";
 }
 
 /* orr_node_is_safe() for these replicas; a cache does not wait for them. */

@@ -46,7 +46,7 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
     if (ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         return true;
     }
-    if (set == ORR_MATES_ELECTABLE && number > 0 && orr_mates_has_purged_replica(node)) {
+    if (set == ORR_MATES_ELECTABLE && number > 0 && orr_mates_may_be_unknown(node)) {
         return false;
     }
     for (size_t i = 0; i < members->count; i++) {

@@ -403,7 +403,7 @@ has_electable_replica(const OrrNode *node)
             return true;
         }
     }
-    return orr_mates_has_purged_replica(node);
+    return orr_mates_may_be_unknown(node);
 }
 
 /* A gift that nobody has heard of may turn up long after a successor has begun to serve the

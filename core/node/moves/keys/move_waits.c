@@ -92,6 +92,9 @@ orr_moves_describe_wait(const OrrNode *node)
         return g_strdup_printf("slot %u waits for this node to serve (%s)", slot,
                                orr_fence_name(node->role.fence));
     }
+    if (orr_mates_may_be_unknown(node)) {
+        return g_strdup_printf("slot %u waits for " VOTERS " to store the members", slot);
+    }
     if (move == NULL && orr_mates_find_absent(node, absent)) {
         return g_strdup_printf("slot %u waits for replica %s to return or be forgotten", slot,
                                absent);
