@@ -415,6 +415,16 @@ are_bans_stored(const OrrNode *node, OrrTime since)
            orr_members_agree(node->context.members, has_stored_bans, &since);
 }
 
+/* A node without its files counts too few voters until it has compared its tables. A sole voter
+ * may have no living peer to compare them with. */
+static bool
+knows_all_voters(const OrrNode *node)
+{
+    return !orr_node_has_lost_peers(node) &&
+           (orr_detector_synced(node->detector) ||
+            (node->context.rebooted && node->saved.voters == 1));
+}
+
 /* A forgotten replica can still be elected by voters that do not know of its ban. So moves wait
  * until a majority has stored that it is gone, also if the ban ends first. */
 static void
@@ -436,9 +446,7 @@ confirm_bans(OrrNode *node)
             node->saved.ended_bans.at = node->now.mono_ns;
         }
     }
-    /* A node without its files counts too few voters until it has compared its tables. */
-    if (orr_mates_may_be_unknown(node) && !orr_node_has_lost_peers(node) &&
-        orr_detector_synced(node->detector) &&
+    if (orr_mates_may_be_unknown(node) && knows_all_voters(node) &&
         are_bans_stored(node, node->saved.ended_bans.at)) {
         node->saved.ended_bans.is_confirmed = true;
         members->change++;
