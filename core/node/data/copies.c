@@ -64,7 +64,7 @@ orr_mates_is_banned(const OrrNode *node, const OrrMember *member)
 bool
 orr_mates_may_be_unknown(const OrrNode *node)
 {
-    return !node->saved.ended_bans.is_confirmed && !orr_node_is_alone(node) &&
+    return !node->saved.ended_bans.is_confirmed && node->context.members->counting > 1 &&
            confirms_bans(node) && !orr_mates_are_caches(node);
 }
 

@@ -54,7 +54,6 @@
 #include "node/base/proposals.h"
 #include "node/base/receipt.h"
 #include "node/base/slot_set.h"
-#include "node/data/copies.h"
 #include "node/internal.h"
 #include "node/moves/migrate.h"
 
@@ -416,16 +415,7 @@ bool orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *
 bool orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number);
 
 /* The error for a client that has waited in vain for that. */
-static inline const char *
-orr_open_why_unknown(const OrrNode *node)
-{
-    if (node->data.disk_failed) {
-        return ORR_ERROR_DISK_FAILED;
-    }
-    return orr_mates_may_be_unknown(node)
-               ? "ERR most voters have not stored the members of the cluster; try again"
-               : "ERR the replicas of this shard do not answer; try again";
-}
+const char *orr_open_why_unknown(const OrrNode *node);
 
 /* orr_node_is_safe() for these replicas; a cache does not wait for them. */
 bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);

@@ -61,6 +61,17 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
     return node->moves->on_disk >= number || !orr_open_needs_sync(node);
 }
 
+const char *
+orr_open_why_unknown(const OrrNode *node)
+{
+    if (node->data.disk_failed) {
+        return ORR_ERROR_DISK_FAILED;
+    }
+    return orr_mates_may_be_unknown(node)
+               ? "ERR most voters have not stored the members of the cluster; try again"
+               : "ERR the replicas of this shard do not answer; try again";
+}
+
 bool
 orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
 {
