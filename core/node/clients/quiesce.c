@@ -85,15 +85,6 @@ pass_on_writes(OrrNode *node)
     return lags ? ORR_QUIESCE_UNDER_WAY : ORR_QUIESCE_DONE;
 }
 
-/* The primary may have stepped aside for this node, and would wait for it in vain. */
-static bool
-is_taking_over(const OrrNode *node)
-{
-    return node->role.claim.pending || node->role.handover.waiting ||
-           (node->now.mono_ns < node->role.handover.bids_until &&
-            node->role.handover.bids_in == orr_node_self(node)->shard->epoch);
-}
-
 static OrrQuiescence
 prepare_to_leave(OrrNode *node)
 {
@@ -117,7 +108,8 @@ orr_quiesce_self(OrrNode *node)
 {
     OrrQuiescence result = prepare_to_leave(node);
 
-    return result == ORR_QUIESCE_DONE && is_taking_over(node) ? ORR_QUIESCE_UNDER_WAY : result;
+    return result == ORR_QUIESCE_DONE && orr_node_is_taking_over(node) ? ORR_QUIESCE_UNDER_WAY
+                                                                       : result;
 }
 
 void

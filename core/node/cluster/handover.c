@@ -49,6 +49,14 @@ orr_node_note_bid(OrrNode *node)
     node->role.handover.bids_in = orr_node_self(node)->shard->epoch;
 }
 
+bool
+orr_node_is_taking_over(const OrrNode *node)
+{
+    return node->role.claim.pending || node->role.handover.waiting ||
+           (node->now.mono_ns < node->role.handover.bids_until &&
+            node->role.handover.bids_in == orr_node_self(node)->shard->epoch);
+}
+
 static void
 stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
 {
@@ -117,7 +125,7 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
         }
     } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
         /* This node may have lost data since the primary got its last acknowledgement. */
-        if (!node->context.loading && !node->data.disk_failed &&
+        if (!node->context.loading && !node->data.disk_failed && node->leaving.until == 0 &&
             node->context.offset >= handover->offset &&
             ((handover->offset > 0 && !node->emptied.is_catching_up) ||
              orr_node_defers_to(node) == NULL)) {
@@ -167,7 +175,8 @@ orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out)
     const OrrShard *shard = orr_node_self(node)->shard;
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
-    if (orr_node_is_primary(node) || orr_node_self(node)->role == ORR_ROLE_WITNESS) {
+    if (orr_node_is_primary(node) || orr_node_self(node)->role == ORR_ROLE_WITNESS ||
+        node->leaving.until != 0) {
         return ORR_REFUSED;
     }
     bool there = primary != NULL && primary->state != ORR_MEMBER_FAILED;

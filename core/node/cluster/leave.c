@@ -192,7 +192,8 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
         return true;
     }
     if (!orr_node_is_primary(node)) {
-        return (node->role.successor_unsettled || orr_node_is_needed_as_voter(node)) &&
+        return (node->role.successor_unsettled || orr_node_is_needed_as_voter(node) ||
+                orr_node_is_taking_over(node)) &&
                orr_member_is_in_reach(primary);
     }
     return (orr_node_leads(node) || orr_fence_is_short(node->role.fence)) &&

@@ -115,6 +115,9 @@ void orr_node_update_role(OrrNode *node, OrrEffects *out);
 void orr_node_lead_or_follow(OrrNode *node, OrrEffects *out);
 /* This replica begins an election. Commands that would take it away wait for the result. */
 void orr_node_note_bid(OrrNode *node);
+/* True while the primary may step aside for this node. It would wait in vain if this one left.
+ */
+bool orr_node_is_taking_over(const OrrNode *node);
 void orr_node_update_fence(OrrNode *node, OrrEffects *out);
 /* Says why this primary does not serve, or why this replica has not taken over; NULL if it does
  * not wait. `*awaited` is the replica with newer data, or NULL. */

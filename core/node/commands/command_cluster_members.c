@@ -150,6 +150,16 @@ has_yet_to_join(const OrrNode *node)
             orr_node_knows_only_spares(node));
 }
 
+/* If such a node took an epoch, it would replace the shard's data with none when it joins. */
+static bool
+knows_nothing_of_shard(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+
+    return has_yet_to_join(node) && node->context.offset == 0 && shard->slot_count == 0 &&
+           orr_members_primary_of(node->context.members, shard) == NULL;
+}
+
 /* An empty primary would make that replica drop the shard's last copy. */
 static bool
 refuses_for_fuller_replica(OrrCommandContext *context)
@@ -222,6 +232,13 @@ orr_cluster_failover(OrrCommandContext *context)
     } else if (node->role.forgotten) {
         orr_reply_error(context->reply, "ERR This node was forgotten, and cannot serve. Admit "
                                         "it with CLUSTER MEET at a member first");
+    } else if (node->leaving.until != 0) {
+        orr_reply_error(context->reply, "ERR This node is shutting down. Send CLUSTER FAILOVER "
+                                        "to another replica");
+    } else if (takes_over && knows_nothing_of_shard(node)) {
+        orr_reply_error(context->reply,
+                        "ERR This node has no data and has not joined its cluster yet. Wait "
+                        "until a seed answers, or use CLUSTER MEET");
     } else if (takes_over) {
         orr_cluster_change(context, &takeover);
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
