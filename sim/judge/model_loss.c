@@ -569,16 +569,31 @@ begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
     host->is_forced = false;
 }
 
+static bool
+has_mate_of_older_epoch(const ModelHost *host, const OrrNodeView *view)
+{
+    for (uint32_t i = 0; i < host->model->world->host_count; i++) {
+        const ModelHost *mate = &host->model->hosts[i];
+
+        if (mate != host && mate->shard == host->shard &&
+            mate->host->view.role == ORR_ROLE_PRIMARY &&
+            mate->host->view.shard_epoch < view->shard_epoch) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The others may change to async with writes that this member of lww has not received. They may
  * also do so after the operator's command, while the member still tries to take over, or is
- * forgotten. */
+ * forgotten, or before the former primary has heard of the takeover. */
 static void
 follow_force(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
 {
     if (shard->async_ns <= host->lww_since_ns) {
         host->is_forced &= view->role == ORR_ROLE_REPLICA
                                ? host->model->world->now_ns < host->forced_until_ns
-                               : host->is_forgotten;
+                               : host->is_forgotten || has_mate_of_older_epoch(host, view);
     } else if (host->is_forced && view->serving) {
         sim_model_risk_shard(host, &view->shard);
         host->is_forced = false;
