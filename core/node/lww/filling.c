@@ -121,15 +121,44 @@ has_living_source(const OrrNode *node)
     return node->now.mono_ns - self->source_at < node->config.settings.node_timeout_ns;
 }
 
+/* A node that has forgotten this one still greets it as a seed, but answers none of its probes.
+ */
+static bool
+has_answer_with_same_slots(const OrrMembers *members)
+{
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member != members->self && member->probe.had_same_slots &&
+            member->probe.answered != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only the members of the shard know whether it still runs lww. */
+static bool
+has_heard_of_era(const OrrNode *node)
+{
+    OrrLwwPeerView peer;
+    size_t count = 0;
+
+    for (; orr_lww_peer(node->lww.machine, count, &peer) == ORR_OK; count++) {
+        if (peer.heard_ns != ORR_NEVER) {
+            return true;
+        }
+    }
+    return count == 0;
+}
+
 /* A member from a snapshot of its disk, or from a disk that has lied about a sync, may have
- * slots that have moved since. Only other nodes know, so it listens for a moment after its
- * start. */
+ * slots that have moved since. Any member may have been forgotten, and have missed a change to
+ * async. Only other nodes know, so it listens for a moment after its start. */
 void
 orr_era_update_listening(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
-    const OrrMembers *members = node->context.members;
-    bool is_confirmed = orr_node_is_alone(node);
 
     if (self->listens_until == 0) {
         self->listens_until =
@@ -138,11 +167,9 @@ orr_era_update_listening(OrrNode *node)
     if (self->listens_until == ORR_NEVER) {
         return;
     }
-    for (size_t i = 0; i < members->count; i++) {
-        is_confirmed |=
-            members->list[i] != members->self && members->list[i]->probe.had_same_slots;
-    }
-    if (is_confirmed || node->lww.machine == NULL || node->now.mono_ns >= self->listens_until) {
+    if (node->lww.machine == NULL || orr_node_is_alone(node) ||
+        node->now.mono_ns >= self->listens_until ||
+        (has_answer_with_same_slots(node->context.members) && has_heard_of_era(node))) {
         self->listens_until = ORR_NEVER;
     }
     if (node->era.is_listening && self->listens_until == ORR_NEVER) {
