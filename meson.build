@@ -47,9 +47,10 @@ xxhash_dep = dependency('libxxhash', version: '>=0.8.1').partial_dependency(incl
 
 # The path is relative to the folders of the three large libraries.
 precompiled = get_option('precompile') ? ['../ops/pch/glib_pch.h'] : []
-# ccache may return a precompiled header of an earlier checkout, whose file times clang would reject.
+# ccache may return a precompiled header of another checkout, whose file times and paths clang would reject.
+# clang ignores the random seed, but ccache then tells the build directories apart.
 if get_option('precompile') and cc.get_id() == 'clang'
-  add_project_arguments('-Xclang', '-fno-pch-timestamp', language: 'c')
+  add_project_arguments('-Xclang', '-fno-pch-timestamp', '-frandom-seed=' + meson.project_build_root(), language: 'c')
 endif
 # These arguments link the objects as compiled, which saves optimising the whole tree once more.
 no_lto_args = get_option('b_lto') and cc.get_id() == 'gcc' ? ['-fno-lto'] : []
