@@ -139,17 +139,21 @@ has_answer_with_same_slots(const OrrMembers *members)
 
 /* Only the members of the shard know whether it still runs lww. */
 static bool
-has_heard_of_era(const OrrNode *node)
+awaits_status(const OrrNode *node)
 {
-    OrrLwwPeerView peer;
-    size_t count = 0;
+    const GArray *mates = node->lww.inside->mates;
+    bool is_any_alive = false;
 
-    for (; orr_lww_peer(node->lww.machine, count, &peer) == ORR_OK; count++) {
-        if (peer.heard_ns != ORR_NEVER) {
-            return true;
+    for (guint i = 0; i < mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
+        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+        if (mate->incarnation != 0) {
+            return false;
         }
+        is_any_alive |= member != NULL && member->state == ORR_MEMBER_ALIVE;
     }
-    return count == 0;
+    return is_any_alive;
 }
 
 /* A member from a snapshot of its disk, or from a disk that has lied about a sync, may have
@@ -169,7 +173,7 @@ orr_era_update_listening(OrrNode *node)
     }
     if (node->lww.machine == NULL || orr_node_is_alone(node) ||
         node->now.mono_ns >= self->listens_until ||
-        (has_answer_with_same_slots(node->context.members) && has_heard_of_era(node))) {
+        (has_answer_with_same_slots(node->context.members) && !awaits_status(node))) {
         self->listens_until = ORR_NEVER;
     }
     if (node->era.is_listening && self->listens_until == ORR_NEVER) {
