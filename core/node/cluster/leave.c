@@ -19,6 +19,14 @@ typedef struct Replicas {
     size_t following;
 } Replicas;
 
+/* Only members of lww say so. Such a member would not stand. */
+static bool
+is_stopping(const OrrNode *node, const OrrMember *member)
+{
+    return node->era.kind->handed_to != NULL &&
+           node->era.kind->handed_to(node, &member->id) == ORR_SHARING_IMPOSSIBLE;
+}
+
 static Replicas
 look_at_replicas(const OrrNode *node)
 {
@@ -33,7 +41,8 @@ look_at_replicas(const OrrNode *node)
             continue;
         }
         result.following++;
-        if (result.ready == NULL && view.acked_offset >= node->context.offset) {
+        if (result.ready == NULL && view.acked_offset >= node->context.offset &&
+            !is_stopping(node, member)) {
             result.ready = member;
         }
     }
@@ -214,10 +223,10 @@ warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
 }
 
 static void
-begin_wait(OrrNode *node)
+wait_from(OrrNode *node, OrrTime begin_ns)
 {
-    node->leaving.until =
-        node->now.mono_ns + MIN(LEAVE_MAX, node->config.settings.node_timeout_ns);
+    node->leaving.until = MAX(node->leaving.until,
+                              begin_ns + MIN(LEAVE_MAX, node->config.settings.node_timeout_ns));
 }
 
 OrrStatus
@@ -233,12 +242,13 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
     if (node->life != ORR_LIFE_UP || node->leaving.until != 0) {
         return ORR_REFUSED;
     }
+    node->role.handover.waiting = false; /* A failover ends if the node has not stood yet. */
     tell_mates(node);
     if (!has_cause_to_stay(node, out)) {
         warn_of_unconfirmed_writes(node, out);
         return ORR_REFUSED;
     }
-    begin_wait(node);
+    wait_from(node, node->now.mono_ns);
     node->leaving.again_at = node->leaving.tell_at = node->now.mono_ns;
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "hands over before it leaves", out);
     orr_node_leave_time(node, out);
@@ -254,8 +264,11 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     if (node->leaving.until == 0 || now_ns < node->leaving.again_at) {
         return;
     }
+    /* The hand-over keeps all of its time after a full copy, or after an election. */
     if (orr_node_is_storing_copy(node)) {
-        begin_wait(node); /* The hand-over keeps all of its time. */
+        wait_from(node, now_ns);
+    } else if (orr_node_is_primary(node) && node->role.promoted_at != 0) {
+        wait_from(node, node->role.promoted_at);
     }
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
     tell_mates(node);
@@ -270,7 +283,9 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     }
     node->role.paused_until = MAX(node->role.paused_until, node->leaving.until);
     replicas = look_at_replicas(node);
-    if (replicas.ready != NULL && now_ns >= node->leaving.tell_at) {
+    if (replicas.ready != NULL && (now_ns >= node->leaving.tell_at ||
+                                   !orr_id_equal(&replicas.ready->id, &node->leaving.told))) {
+        node->leaving.told = replicas.ready->id;
         orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replicas.ready, out);
         node->leaving.tell_at = now_ns + orr_heartbeat_ns(&node->context);
     } else if (replicas.ready == NULL) {

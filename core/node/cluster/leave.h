@@ -24,6 +24,7 @@ typedef struct OrrLeaving {
     OrrTime until;          /* hands over, for that long at most; 0: it does not leave */
     OrrTime again_at;       /* the next look at the replicas */
     OrrTime tell_at;        /* the next word to the one that is to take over */
+    OrrId told;             /* The last word went to this replica. */
     OrrTime quiesced_until; /* A pause of the clients with this end is that of quiesce.c. */
     OrrTime quiesced_at;    /* That pause began then. */
     bool has_passed_on;     /* Other members of lww have all writes from before that pause. */

@@ -93,8 +93,9 @@ orr_node_on_sick_disk(OrrNode *node, const OrrMember *peer, const OrrReport *rep
     node->era.kind->view(node, &data);
     if (report->suspicion != ORR_SUSPICION_SLOW || report->incarnation != peer->incarnation ||
         !orr_id_equal(&self->shard->primary, &peer->id) || self->role == ORR_ROLE_WITNESS ||
-        !node->config.settings.failover || node->role.handover.waiting || data.loading ||
-        !data.link_up || !is_healthy(node, report->latency_ns)) {
+        !node->config.settings.failover || node->role.handover.waiting ||
+        node->leaving.until != 0 || data.loading || !data.link_up ||
+        !is_healthy(node, report->latency_ns)) {
         return;
     }
     orr_node_trace(node, ORR_TRACE_NOTE, &peer->id,
