@@ -575,8 +575,8 @@ has_mate_of_older_epoch(const ModelHost *host, const OrrNodeView *view)
     for (uint32_t i = 0; i < host->model->world->host_count; i++) {
         const ModelHost *mate = &host->model->hosts[i];
 
-        if (mate != host && mate->shard == host->shard &&
-            mate->host->view.role == ORR_ROLE_PRIMARY &&
+        if (mate != host && mate->shard == host->shard && !mate->is_forgotten &&
+            !mate->host->left && mate->host->view.role == ORR_ROLE_PRIMARY &&
             mate->host->view.shard_epoch < view->shard_epoch) {
             return true;
         }
