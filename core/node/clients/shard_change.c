@@ -45,7 +45,7 @@ needs_fresh_answer(const OrrNode *node)
 static bool
 has_stopped_writes(OrrNode *node)
 {
-    return !node->era.kind->merges || orr_node_is_primary(node) ||
+    return !node->era.kind->merges || !orr_node_may_leave_shard(node) ||
            node->era.kind->stop_writes(node, node->now.mono_ns + orr_client_park_ns(node));
 }
 
@@ -62,7 +62,7 @@ waits_for_disk(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
 
-    if (node->data.disk_failed && node->era.kind->merges && !orr_node_is_primary(node)) {
+    if (node->data.disk_failed && node->era.kind->merges && orr_node_may_leave_shard(node)) {
         orr_reply_error(context->reply, ORR_ERROR_DISK_FAILED);
         return true;
     }
