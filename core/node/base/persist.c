@@ -306,13 +306,32 @@ orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new, uint32_t ma
     set(persist->state, TAG_VOTERS, text, sizeof text);
 }
 
-void
-orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns)
+/* Returns true if it has added a tombstone of a purged member. */
+static bool
+add_ended_bans(OrrPersist *persist, const OrrMembers *members)
+{
+    OrrBytes stored = value_of(persist->state, TAG_FORGOTTEN).rest;
+    OrrFact fact;
+
+    while (orr_fact_next(&stored, &fact) == ORR_OK) {
+        if (orr_members_find(members, &fact.member.id) == NULL) {
+            fact.member.ban_s = 1; /* A restart ignores a ban without time. */
+            add_fact(persist->scratch, &fact);
+        }
+    }
+    return persist->scratch->len > 0;
+}
+
+bool
+orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns,
+                     bool is_config_old)
 {
     for (uint32_t i = 0; i < members->departed_count; i++) {
         g_byte_array_append(persist->scratch, members->departed[i].id.bytes, ORR_ID_SIZE);
     }
     set_scratch(persist, persist->state, TAG_DEPARTED);
+    bool has_ended_bans = is_config_old && add_ended_bans(persist, members);
+
     for (size_t i = 0; i < members->count; i++) {
         if (!orr_member_counts(members->list[i])) {
             OrrFact fact = orr_member_fact(members->list[i], now_ns);
@@ -321,6 +340,7 @@ orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now
         }
     }
     set_scratch(persist, persist->state, TAG_FORGOTTEN);
+    return has_ended_bans;
 }
 
 void

@@ -156,8 +156,10 @@ void orr_persist_claims(OrrPersist *persist, const OrrMembers *members);
  * those before may not know of its own vote. */
 void orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new, uint32_t max_seats);
 /* Voters that have gone, until that is settled, and who is forgotten: whoever knew that does
- * not come back as one who does not. */
-void orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns);
+ * not come back as one who does not. An old CONFIG may list a purged member, so its tombstone
+ * then stays, and the function returns true. */
+bool orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns,
+                          bool is_config_old);
 /* How long leases are: orr_lease_length_pack(). */
 void orr_persist_lease_length(OrrPersist *persist, uint64_t packed);
 /* By how much the host's wall clock is ahead of the clock by which data expires: clock.h. */

@@ -37,8 +37,8 @@ orr_mates_are_caches(const OrrNode *node)
     }
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (mate->probe.keeps_data && orr_member_counts(mate) &&
-            mate->role != ORR_ROLE_WITNESS) {
+        if (mate->probe.keeps_data && mate->role != ORR_ROLE_WITNESS &&
+            (orr_member_counts(mate) || !orr_mates_is_banned(node, mate))) {
             return false;
         }
     }

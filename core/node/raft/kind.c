@@ -266,7 +266,7 @@ store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
         }
     } else if (self->forgotten_saved != members->count - members->counting) {
         self->forgotten_saved = members->count - members->counting;
-        orr_persist_departed(node->persist, members, node->now.mono_ns);
+        (void)orr_persist_departed(node->persist, members, node->now.mono_ns, false);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
