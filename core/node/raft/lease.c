@@ -216,7 +216,9 @@ pulse_of(const OrrNode *node)
                                   (status.last_index == 0 ? ORR_PULSE_LOG_EMPTY : 0) |
                                   (is_leaderless ? ORR_PULSE_LOG_LEADERLESS : 0) |
                                   (orr_failover_is_fit(node) ? ORR_PULSE_LOG_FIT : 0) |
-                                  (orr_raft_log_is_blocked(node) ? ORR_PULSE_LOG_BLOCKED : 0)};
+                                  (orr_raft_log_is_blocked(node) || node->data.disk_failed
+                                       ? ORR_PULSE_LOG_BLOCKED
+                                       : 0)};
 }
 
 static OrrPulseLog

@@ -214,7 +214,9 @@ orr_raft_log_is_blocked(const OrrNode *node)
 {
     const RaftStorage *storage = &node->consensus->log.raft->storage;
 
-    return node->data.disk_failed || storage->failed || node->consensus->log.is_unreadable ||
+    /* The Raft files may work although the data log fails. A stopping node tries them. */
+    return (node->data.disk_failed && node->leaving.until == 0) || storage->failed ||
+           node->consensus->log.is_unreadable ||
            (storage->writing && node->now.mono_ns - storage->began_ns >
                                     HUNG_TIMEOUTS * node->config.settings.node_timeout_ns);
 }
