@@ -74,7 +74,9 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     bool is_doubtful;
 
     node->saved.settings = saved->settings;
-    if ((saved->settings & BOOTS) != (saved->boots * ONE_BOOT & BOOTS)) {
+    /* An earlier release, or a primary that is no cache, may have left lasting data here. */
+    if ((saved->settings & BOOTS) != (saved->boots * ONE_BOOT & BOOTS) ||
+        ((saved->settings & HAS_MATE_WITH_DATA) != 0 && !orr_node_is_primary(node))) {
         set_bits(node, HAS_CACHE_DATA, 0);
     }
     set_bits(node, BOOTS, (unsigned)(node->boot.count * ONE_BOOT & BOOTS));
@@ -346,13 +348,15 @@ takes_lasting_writes(const OrrNode *node)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+    OrrReplicationView view;
 
     if (orr_node_is_primary(node)) {
         return orr_node_leads(node) && orr_node_unaware_heir(node) == NULL;
     }
+    node->era.kind->view(node, &view);
     return primary != NULL && primary->pulse_at != 0 &&
-           (primary->probe.keeps_data || !tells_settings(primary) ||
-            !node->config.settings.bus_extensions);
+           ((primary->probe.keeps_data && (view.link_up || node->era.kind->merges)) ||
+            !tells_settings(primary) || !node->config.settings.bus_extensions);
 }
 
 OrrMember *

@@ -424,8 +424,8 @@ bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
 /* Moves do not wait for a replica that starts no election before it has caught up. So it must
  * not catch up before it has the table. True if this node has sent the table in place of an
  * answer to the replica's SYNC_REQUEST, which the replica repeats. */
-bool orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer,
-                                 const OrrMessage *request, OrrEffects *out);
+bool orr_mates_needs_table_first(OrrNode *node, OrrMember *peer, const OrrMessage *request,
+                                 OrrEffects *out);
 /* In each step of a primary: finds out when the removals of keys from open slots are safe. */
 void orr_mates_follow_removals(OrrNode *node, OrrEffects *out);
 void orr_mates_tell(OrrNode *node, OrrEffects *out);

@@ -104,8 +104,22 @@ table_of_data(const OrrNode *node)
     return MIN(number, moves->number);
 }
 
+/* The replica of a former cache takes all keys that it gets for lasting data. */
+static bool
+has_yet_to_drop_keys(const OrrNode *node)
+{
+    const GArray *slots = node->moves->open;
+
+    for (guint i = 0; i < slots->len && !orr_node_may_lose_data(node); i++) {
+        if (g_array_index(slots, OrrOpenSlot, i).has_stale_keys) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
-orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessage *request,
+orr_mates_needs_table_first(OrrNode *node, OrrMember *peer, const OrrMessage *request,
                             OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
@@ -116,6 +130,10 @@ orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessa
         ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD) ||
         !orr_replication_would_send(node->replication, request)) {
         return false;
+    }
+    if (has_yet_to_drop_keys(node)) {
+        orr_copies_note_request(node, peer, request); /* The primary may wait to hear it. */
+        return true;
     }
     mate = find_mate(moves, peer);
     waits = mate->known < table_of_data(node) && !orr_mates_are_caches(node);
