@@ -139,8 +139,25 @@ orr_persist_log_end(OrrPersist *persist, OrrLogEnd end)
 void
 orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
 {
+    OrrBytes stored = value_of(persist->state, TAG_HASH_SLOT_BY).rest;
+    uint8_t own = (uint8_t)persist->settings->hash_slot_by;
+    /* A second byte has the setting that other nodes have last accepted, if that differs. */
+    uint8_t value[] = {own, stored.size > 0 ? stored.data[stored.size - 1] : own};
+
     set_life(persist, incarnation, boots,
              (OrrLogEnd){.generation = orr_persist_get_log_end(persist).generation});
+    set(persist->state, TAG_HASH_SLOT_BY, value, value[1] == own ? 1 : 2);
+}
+
+bool
+orr_persist_has_new_hash_slots(const OrrPersist *persist)
+{
+    return value_of(persist->state, TAG_HASH_SLOT_BY).rest.size > 1;
+}
+
+void
+orr_persist_accept_hash_slots(OrrPersist *persist)
+{
     set(persist->state, TAG_HASH_SLOT_BY, &(uint8_t){(uint8_t)persist->settings->hash_slot_by},
         1);
 }

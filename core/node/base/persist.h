@@ -121,6 +121,9 @@ void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);
 void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 /* True if the last start had another `hash-slot-by`. orr_persist_life() stores the setting. */
 bool orr_persist_has_other_hash_slots(const OrrPersist *persist);
+/* True from a change of that setting until orr_persist_accept_hash_slots(), over restarts. */
+bool orr_persist_has_new_hash_slots(const OrrPersist *persist);
+void orr_persist_accept_hash_slots(OrrPersist *persist);
 void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit);
 void orr_persist_old_strays(OrrPersist *persist, bool may_have);

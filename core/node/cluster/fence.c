@@ -514,6 +514,9 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         (orr_node_misses_members(node) && node->context.is_recovering)) {
         return "has lost its list of members, and some are still missing";
     }
+    if (node->era.kind->merges && orr_persist_has_new_hash_slots(node->persist)) {
+        return "its `hash-slot-by` has changed, and the others have not accepted it";
+    }
     if (of_kind != NULL) {
         return of_kind;
     }

@@ -1,6 +1,7 @@
 /* filling.c - a new or readmitted member of lww fetches its shard's data before it takes
  * writes. */
 #include "membership/staleness.h"
+#include "node/data/copies.h"
 #include "node/lww/inside.h"
 
 #define LISTEN_MAX_NS (500 * ORR_NS_PER_MS)
@@ -156,6 +157,31 @@ awaits_status(const OrrNode *node)
     return is_any_alive;
 }
 
+static bool
+has_answered(const OrrMembers *members, const OrrMember *member, const void *context)
+{
+    (void)context;
+    return member == members->self || member->probe.answered != 0;
+}
+
+/* The answers of a node with another `hash-slot-by` are refused, and so would be its writes. */
+static void
+confirm_hash_slots(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (const OrrMember *mate = members->self->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_copies_is_copy(node, mate) && !has_answered(members, mate, NULL)) {
+            return;
+        }
+    }
+    if (orr_node_is_alone(node) || orr_members_agree(members, has_answered, NULL)) {
+        orr_persist_accept_hash_slots(node->persist);
+        orr_persist_write(node->persist, node->now, node->out);
+    }
+}
+
 /* A member from a snapshot of its disk, or from a disk that has lied about a sync, may have
  * slots that have moved since. Any member may have been forgotten, and have missed a change to
  * async. Only other nodes know, so it listens for a moment after its start. */
@@ -164,6 +190,9 @@ orr_era_update_listening(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
 
+    if (orr_persist_has_new_hash_slots(node->persist)) {
+        confirm_hash_slots(node);
+    }
     if (self->listens_until == 0) {
         self->listens_until =
             node->now.mono_ns + MIN(2 * orr_heartbeat_ns(&node->context), LISTEN_MAX_NS);
@@ -198,7 +227,7 @@ orr_era_decide_writes(const OrrNode *node, uint8_t flags)
     }
     if (((flags & ORR_ERA_FILLING) != 0 && has_living_source(node)) || node->era.is_outdated ||
         orr_restored_is_waiting(node) || orr_node_has_lost_peers(node) ||
-        node->era.is_listening) {
+        node->era.is_listening || orr_persist_has_new_hash_slots(node->persist)) {
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
