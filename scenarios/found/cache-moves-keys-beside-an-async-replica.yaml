@@ -5,8 +5,6 @@
 # Shows: the replica moves a key again that a client has deleted at the target.
 #
 # Must hold: the move waits for that replica.
-#
-# With `coordination: raft` the result differs: the replica takes over while the DEL waits, and the target drops its copy.
 
 scenario: cache moves keys beside an async replica
 version: 1
@@ -26,6 +24,6 @@ timeline:
   - 2s: cut n1 <-> n4
   - 2100ms: admin n1 MIGRATE 10.0.0.2 7000 {06S}d 0 1000
   - 2200ms: expect n2 answers ASKING, DEL {06S}d -> TRYAGAIN
-  - 2300ms: kill n1
-  - 6s: migrate slots 0 from n4 to n2
+  - 5s: kill n1
+  - 8s: migrate slots 0 from n4 to n2
   - 11s: expect n2 answers GET {06S}d -> old

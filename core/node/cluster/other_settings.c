@@ -74,9 +74,7 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     bool is_doubtful;
 
     node->saved.settings = saved->settings;
-    /* An earlier release, or a primary that is no cache, may have left lasting data here. */
-    if ((saved->settings & BOOTS) != (saved->boots * ONE_BOOT & BOOTS) ||
-        ((saved->settings & HAS_MATE_WITH_DATA) != 0 && !orr_node_is_primary(node))) {
+    if ((saved->settings & BOOTS) != (saved->boots * ONE_BOOT & BOOTS)) {
         set_bits(node, HAS_CACHE_DATA, 0);
     }
     set_bits(node, BOOTS, (unsigned)(node->boot.count * ONE_BOOT & BOOTS));
@@ -341,22 +339,32 @@ orr_node_has_cache_data(const OrrNode *node)
     return orr_node_may_lose_data(node) || (node->saved.settings & HAS_CACHE_DATA) != 0;
 }
 
-/* From then on the node may have writes that must last. A primary serves only after its
- * replicas have heard of its setting. One that tells no setting counts as no cache. */
+/* A replica has the kind of data of the primary that it follows. A former cache serves only
+ * after its replicas have heard of its setting. A primary that tells none counts as no cache.
+ */
 static bool
-takes_lasting_writes(const OrrNode *node)
+holds_cache_data(const OrrNode *node)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+    bool so_far = (node->saved.settings & HAS_CACHE_DATA) != 0;
     OrrReplicationView view;
 
     if (orr_node_is_primary(node)) {
-        return orr_node_leads(node) && orr_node_unaware_heir(node) == NULL;
+        return orr_node_may_lose_data(node) ||
+               (so_far && !(orr_node_leads(node) && orr_node_unaware_heir(node) == NULL));
+    }
+    if (primary == NULL || primary->pulse_at == 0) {
+        return so_far;
+    }
+    if (!tells_settings(primary) || !node->config.settings.bus_extensions) {
+        return orr_node_may_lose_data(node);
+    }
+    if (!primary->probe.has_told_settings || so_far != primary->probe.keeps_data) {
+        return so_far;
     }
     node->era.kind->view(node, &view);
-    return primary != NULL && primary->pulse_at != 0 &&
-           ((primary->probe.keeps_data && (view.link_up || node->era.kind->merges)) ||
-            !tells_settings(primary) || !node->config.settings.bus_extensions);
+    return view.link_up || node->era.kind->merges ? !so_far : so_far;
 }
 
 OrrMember *
@@ -379,12 +387,14 @@ void
 orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
 {
     OrrMember *heir = orr_node_unaware_heir(node);
+    unsigned kind;
 
-    if (orr_node_may_lose_data(node) || node->life != ORR_LIFE_UP) {
+    if (node->life != ORR_LIFE_UP) {
         return;
     }
-    if (orr_node_has_cache_data(node) && takes_lasting_writes(node)) {
-        set_bits(node, HAS_CACHE_DATA, 0);
+    kind = holds_cache_data(node) ? HAS_CACHE_DATA : 0;
+    if (kind != (node->saved.settings & HAS_CACHE_DATA)) {
+        set_bits(node, HAS_CACHE_DATA, kind);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
     if (!is_leaving_cache(node)) {

@@ -24,6 +24,7 @@ typedef struct OrrSaved {
     struct {
         OrrTime at;        /* The last such ban ended at this time. */
         bool is_confirmed; /* A majority has had the same members on disk since then. */
+        bool kept_data;    /* The mate of an unconfirmed ban was no cache. */
     } ended_bans;
     struct {
         uint64_t count; /* This counts the calls of orr_node_save_claims(). */

@@ -32,7 +32,7 @@ could_be_elected(const OrrNode *node, const OrrMember *failed)
 bool
 orr_mates_are_caches(const OrrNode *node)
 {
-    if (!orr_node_may_lose_data(node)) {
+    if (!orr_node_may_lose_data(node) || node->saved.ended_bans.kept_data) {
         return false;
     }
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;

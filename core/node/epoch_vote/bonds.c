@@ -448,12 +448,14 @@ confirm_bans(OrrNode *node)
             members->change++; /* A move may have waited for it. */
         } else if (mate->ban_until <= node->now.mono_ns) {
             node->saved.ended_bans.is_confirmed = false;
+            node->saved.ended_bans.kept_data |= mate->probe.keeps_data;
             node->saved.ended_bans.at = node->now.mono_ns;
         }
     }
     if (orr_mates_may_be_unknown(node) && knows_all_voters(node) &&
         are_bans_stored(node, node->saved.ended_bans.at)) {
         node->saved.ended_bans.is_confirmed = true;
+        node->saved.ended_bans.kept_data = false;
         members->change++;
     }
 }
