@@ -172,7 +172,8 @@ confirm_hash_slots(OrrNode *node)
 
     for (const OrrMember *mate = members->self->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (orr_copies_is_copy(node, mate) && !has_answered(members, mate, NULL)) {
+        if (orr_copies_is_copy(node, mate) && mate->state != ORR_MEMBER_FAILED &&
+            !has_answered(members, mate, NULL)) {
             return;
         }
     }
