@@ -1,16 +1,16 @@
-# A replica gets SIGTERM while it waits for the consent of its primary, on slow links. If it went on, it would win
-# just before its time ends, and leave the shard without a primary.
+# A replica gets SIGTERM while it waits for the consent of its primary, on slow links. It wins just before its time
+# would end. If it stopped then, the shard would have no primary.
 #
 # Source: a review of the code.
 #
-# Shows: SIGTERM ends a failover that has not asked for votes.
+# Shows: a stopping replica that wins gets new time to hand over.
 #
 # Must hold: the shard keeps a primary.
 
 scenario: replica stops before it stands
 version: 1
 source: a review of the code
-shows: SIGTERM ends a failover that has not asked for votes
+shows: a stopping replica that wins gets new time to hand over
 holds: the shard keeps a primary
 seed: 1
 run: 9s

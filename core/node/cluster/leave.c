@@ -242,7 +242,6 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
     if (node->life != ORR_LIFE_UP || node->leaving.until != 0) {
         return ORR_REFUSED;
     }
-    node->role.handover.waiting = false; /* A failover ends if the node has not stood yet. */
     tell_mates(node);
     if (!has_cause_to_stay(node, out)) {
         warn_of_unconfirmed_writes(node, out);
@@ -265,7 +264,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
         return;
     }
     /* The hand-over keeps all of its time after a full copy, or after an election. */
-    if (orr_node_is_storing_copy(node)) {
+    if (orr_node_is_storing_copy(node) || node->role.handover.waiting) {
         wait_from(node, now_ns);
     } else if (orr_node_is_primary(node) && node->role.promoted_at != 0) {
         wait_from(node, node->role.promoted_at);
