@@ -36,13 +36,14 @@ look_at_replicas(const OrrNode *node)
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
         const OrrMember *member = orr_members_find(node->context.members, &view.id);
 
-        if (member == NULL || view.copying || member->state != ORR_MEMBER_ALIVE ||
-            member->probe.refused_since != 0 || member->probe.disk_failed) {
+        if (member == NULL || (view.copying && !node->era.kind->streams) ||
+            member->state != ORR_MEMBER_ALIVE || member->probe.refused_since != 0 ||
+            member->probe.disk_failed) {
             continue;
         }
         result.following++;
-        if (result.ready == NULL && view.acked_offset >= node->context.offset &&
-            !is_stopping(node, member)) {
+        if (result.ready == NULL && !view.copying &&
+            view.acked_offset >= node->context.offset && !is_stopping(node, member)) {
             result.ready = member;
         }
     }
@@ -183,6 +184,13 @@ has_sole_copy_in_memory(const OrrNode *node)
     return orr_node_lacks_log(node);
 }
 
+/* A new shard can have keys of an open slot before it owns any. */
+static bool
+has_slots_or_moved_keys(const OrrNode *node)
+{
+    return orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys;
+}
+
 static bool
 has_cause_to_stay(OrrNode *node, OrrEffects *out)
 {
@@ -194,7 +202,7 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
         orr_node_is_storing_copy(node)) {
         return true;
     }
-    if (shard->slot_count == 0 || primary == NULL) {
+    if (!has_slots_or_moved_keys(node) || primary == NULL) {
         return false;
     }
     if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {
@@ -214,7 +222,7 @@ static void
 warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
 {
     bool replica_lags = node->era.kind->streams && orr_node_is_primary(node) &&
-                        !node->role.forgotten && orr_node_self(node)->shard->slot_count > 0 &&
+                        !node->role.forgotten && has_slots_or_moved_keys(node) &&
                         orr_copies_least_offset(node) < node->context.offset;
 
     if (replica_lags || look_at_mates(node) != ORR_SHARING_DONE) {
