@@ -94,6 +94,7 @@ typedef struct OrrRangeMove {
     uint64_t sync;         /* the number of the last SYNC */
     bool stored;           /* the target has answered it */
     bool was_handing_over; /* That state came before CLEANING. */
+    bool may_have_served;  /* FORGET-LOST may have undone this import after its end. */
     OrrRangeBarrier barrier;
     bool merges; /* the shard ran lww when the move began */
     OrrRangeRound round;

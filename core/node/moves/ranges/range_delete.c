@@ -58,6 +58,9 @@ keeps_keys(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRecord *
 static bool
 may_be_last_copy(const OrrNode *node, const OrrRangeMove *move, const OrrSlotsRecord *owner)
 {
+    if (move->may_have_served) {
+        return !orr_node_may_lose_data(node);
+    }
     return move->was_handing_over && owner->version > move->version && !move->out.released &&
            !orr_node_may_lose_data(node) &&
            (node->context.members->voters_named || !orr_id_equal(&owner->shard, &move->shard));
