@@ -6,6 +6,8 @@
 # Shows: the moves of a cache also wait after the end of such a ban.
 #
 # Must hold: the target changes no moved key before the voters have stored their members.
+#
+# With `coordination: raft` the result differs: the full disks hold up the FORGET, so the cache refuses the MIGRATE.
 
 scenario: ban of an async replica of a cache ends
 version: 1

@@ -40,6 +40,27 @@ is_config_outdated(const OrrNode *node)
             orr_persist_has_old_offsets(node->persist, members));
 }
 
+static bool
+may_have_old_members(const OrrNode *node)
+{
+    return node->saved.members_change != node->context.members->change ||
+           orr_persist_config_op(node->persist) != 0 ||
+           orr_persist_config_has_failed(node->persist);
+}
+
+void
+orr_node_save_bans(OrrNode *node)
+{
+    node->saved.ended_bans.are_in_state = orr_persist_departed(
+        node->persist, node->context.members, node->now.mono_ns, may_have_old_members(node));
+}
+
+bool
+orr_node_may_drop_ended_bans(const OrrNode *node)
+{
+    return node->saved.ended_bans.are_in_state && !may_have_old_members(node);
+}
+
 static void
 set_unsaved(OrrNode *node, bool lacks_assignment)
 {

@@ -25,6 +25,7 @@ typedef struct OrrSaved {
         OrrTime at;        /* The last such ban ended at this time. */
         bool is_confirmed; /* A majority has had the same members on disk since then. */
         bool kept_data;    /* The mate of an unconfirmed ban was no cache. */
+        bool are_in_state; /* STATE keeps their tombstones, because CONFIG may lack them. */
     } ended_bans;
     struct {
         uint64_t count; /* This counts the calls of orr_node_save_claims(). */
@@ -97,5 +98,9 @@ void orr_node_set_replication(OrrNode *node);
 /* Returns true if a write of CONFIG has begun. A node that has lost that file writes no new one
  * until it has found its cluster, so that its next start notices the loss, too. */
 bool orr_node_save_config(OrrNode *node, OrrEffects *out);
+/* Sets the forgotten members in STATE. The caller commits. */
+void orr_node_save_bans(OrrNode *node);
+/* True if STATE keeps ended bans that CONFIG no longer needs. */
+bool orr_node_may_drop_ended_bans(const OrrNode *node);
 
 #endif

@@ -379,13 +379,9 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
     size_t forgotten = members->count - members->counting;
-    bool is_config_old = node->saved.members_change != members->change ||
-                         orr_persist_config_op(node->persist) != 0 ||
-                         orr_persist_config_has_failed(node->persist);
 
     if ((bonds_of(node)->departures_saved == members->departures &&
-         (is_config_old || !bonds_of(node)->keeps_ended_bans) &&
-         bonds_of(node)->forgotten_saved == forgotten &&
+         !orr_node_may_drop_ended_bans(node) && bonds_of(node)->forgotten_saved == forgotten &&
          (!node->context.has_unsaved_ban || bonds_of(node)->departure_writes > 0)) ||
         (bonds_of(node)->departures_saved == NOT_SAVED && !in_time)) {
         return;
@@ -400,8 +396,7 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
     bonds_of(node)->departures_saved = members->departures;
     bonds_of(node)->forgotten_saved = forgotten;
     bonds_of(node)->departure_writes++;
-    bonds_of(node)->keeps_ended_bans =
-        orr_persist_departed(node->persist, members, node->now.mono_ns, is_config_old);
+    orr_node_save_bans(node);
     (void)orr_persist_commit(node->persist, node->now, on_departures_stored, node,
                              members->departures, out);
 }

@@ -32,7 +32,6 @@ extern const OrrCoordinator orr_epoch_vote_coordinator;
 typedef struct OrrBonds {
     uint64_t claims_saved;     /* members->claims, when they were written last */
     size_t forgotten_saved;    /* The disk lists this many forgotten members. */
-    bool keeps_ended_bans;     /* It also lists purged ones, which CONFIG may still have. */
     uint64_t departures_saved; /* members->departures, the same */
     uint64_t seats_told;       /* The voters were probed after this OrrMembers.seats_change. */
     bool lacked_members; /* At the boot the disk named fewer members than it counted voters. */

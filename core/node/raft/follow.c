@@ -61,6 +61,22 @@ orr_follow_forget_again(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* The ban on a disk does not count the time for which the node was down. */
+void
+orr_follow_end_old_bans(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; members->counting < members->count && i < members->count; i++) {
+        OrrMember *member = members->list[i];
+
+        if (!orr_member_counts(member) && member != members->self &&
+            orr_cluster_map_member(node->consensus->map, &member->id) != NULL) {
+            member->ban_until = MIN(member->ban_until, node->now.mono_ns);
+        }
+    }
+}
+
 /* The failure detector counts by the table. A voter that the table lacks is listed among the
  * previous ones, so that it still counts for the size of a majority. */
 void

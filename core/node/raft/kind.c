@@ -251,7 +251,8 @@ orr_consensus_adopt(OrrNode *node)
     }
 }
 
-/* No log has the members that FORGET-LOST has removed, so they go to the disk. */
+/* No log has the members that FORGET-LOST has removed, so they go to the disk. They must also
+ * leave it when their bans end. */
 static void
 store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
 {
@@ -260,13 +261,16 @@ store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
 
     if (runs_epoch_vote(node)) {
         gossip->store(node, moment, out);
-    } else if (self->phase == ORR_PHASE_LOG) {
-        if (moment == ORR_STORE_HOUSEKEEPING || node->leaving.until != 0) {
-            orr_raft_log_save_commit(node, out);
-        }
-    } else if (self->forgotten_saved != members->count - members->counting) {
+        return;
+    }
+    if (self->phase == ORR_PHASE_LOG &&
+        (moment == ORR_STORE_HOUSEKEEPING || node->leaving.until != 0)) {
+        orr_raft_log_save_commit(node, out);
+    }
+    if (self->forgotten_saved != members->count - members->counting ||
+        orr_node_may_drop_ended_bans(node)) {
         self->forgotten_saved = members->count - members->counting;
-        (void)orr_persist_departed(node->persist, members, node->now.mono_ns, false);
+        orr_node_save_bans(node);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
@@ -542,6 +546,7 @@ tick(OrrNode *node, OrrEffects *out)
     }
     if (self->joined) {
         orr_follow_forget_again(node, out);
+        orr_follow_end_old_bans(node);
         orr_consensus_do_duties(node);
         orr_voters_work(node);
     }
