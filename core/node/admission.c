@@ -308,6 +308,10 @@ find_forgotten_speaker(OrrNode *node, const OrrAddress *from, const OrrMember *m
     if ((introduces && is_reset) || (meet != NULL && !ignores_its_ban(&message->pulse))) {
         return admit(node, from, message, out);
     }
+    /* The member would believe a refusal, and stop serving. */
+    if (node->coordinator->doubts_ban != NULL && node->coordinator->doubts_ban(node, member)) {
+        return NULL;
+    }
     refuse(node, from, message, ORR_REFUSAL_FORGOTTEN, "forgotten", out);
     if (meet != NULL || deserves_refusal(node, message)) {
         orr_stranded_answer(node, from, member, capabilities_in(message), out);

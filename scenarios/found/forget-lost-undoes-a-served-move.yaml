@@ -1,28 +1,28 @@
-# The target of a move serves the slot while its disk is full, and all nodes lose power. FORGET-LOST at the target
-# undoes the move. The target deleted the keys without a word.
+# The target of a move serves the slot while its syncs are slow, and all nodes lose power. FORGET-LOST at the target
+# undoes the move. The target deleted the only copy of a key without a word.
 #
 # Source: a review of the code.
 #
 # Shows: the target lists the keys of an import that FORGET-LOST has undone.
 #
-# Must hold: the ledger has the lost write.
+# Must hold: the ledger has the key.
 
 scenario: forget lost undoes a served move
 version: 1
 source: a review of the code
 shows: the target lists the keys of an import that FORGET-LOST has undone
-holds: the ledger has the lost write
+holds: the ledger has the key
 seed: 1
 run: 14s
 cluster:
   nodes: n1..n3
   shards: {a: n1, b: n2, c: n3}
-  settings: {node-timeout: 1s, coordination: raft, appendfsync: always}
+  settings: {node-timeout: 1s, coordination: raft}
 timeline:
-  - 1s: expect n1 answers SET {06S}k old, SET {06S}d old
+  - 0.2s: expect n1 answers SET {06S}k old
   - 2.1s: rebalance slots 0 to n2
-  - when move reaches handing-over: disk full n2 for 300ms once
-  - 2.23s: expect n2 answers SET {06S}k new, DEL {06S}d -> 1
+  - when move reaches handing-over: disk slow n2 sync 500ms for 200ms once
+  - 2.23s: expect n2 answers GET {06S}k -> old
   - 2.25s: power off n1 n3
   - 2.25s: power off n2 restart after 1s
   - 8s: admin n2 CLUSTER FORGET-LOST n1 n3 ACCEPT-LOSS

@@ -19,6 +19,8 @@ cluster:
   shards: {a: n1, b: n2, c: n3}
   spares: n4 n5
   settings: {node-timeout: 1s, coordination: raft, forget: 20s}
+network:
+  default: latency lognormal 2ms p99 20ms
 timeline:
   - 1s: join n4 n5
   - 3s: power off n4

@@ -88,8 +88,7 @@ pass_on_writes(OrrNode *node)
 static OrrQuiescence
 prepare_to_leave(OrrNode *node)
 {
-    if (node->role.forgotten ||
-        (orr_node_self(node)->shard->slot_count == 0 && !node->context.moves_keys)) {
+    if (node->role.forgotten || !orr_node_has_slots_or_moved_keys(node)) {
         return ORR_QUIESCE_DONE;
     }
     if (!node->era.kind->merges && !orr_node_is_primary(node)) {
@@ -215,9 +214,12 @@ bool
 orr_quiesce_before_replicate(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
-    OrrQuiescence own = orr_node_is_primary(node) ? ORR_QUIESCE_DONE : orr_quiesce_self(node);
+    OrrQuiescence own =
+        orr_node_may_leave_shard(node) ? orr_quiesce_self(node) : ORR_QUIESCE_DONE;
 
-    if (own == ORR_QUIESCE_LAST_COPY && orr_keyspace_count(node->keyspace) == 0) {
+    /* An empty primary may have deleted keys that its replicas still have. */
+    if (own == ORR_QUIESCE_LAST_COPY && orr_keyspace_count(node->keyspace) == 0 &&
+        !orr_node_is_primary(node)) {
         own = ORR_QUIESCE_UNDER_WAY;
     }
     return waits_or_refuses(context, own);

@@ -27,6 +27,13 @@ is_stopping(const OrrNode *node, const OrrMember *member)
            node->era.kind->handed_to(node, &member->id) == ORR_SHARING_IMPOSSIBLE;
 }
 
+/* Such a replica could be elected before its full copy has ended. An empty one could not. */
+static bool
+has_old_data(const OrrNode *node, const OrrMember *replica)
+{
+    return node->era.kind->streams && replica->probe.asked_with_data;
+}
+
 static Replicas
 look_at_replicas(const OrrNode *node)
 {
@@ -36,7 +43,7 @@ look_at_replicas(const OrrNode *node)
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
         const OrrMember *member = orr_members_find(node->context.members, &view.id);
 
-        if (member == NULL || (view.copying && !node->era.kind->streams) ||
+        if (member == NULL || (view.copying && !has_old_data(node, member)) ||
             member->state != ORR_MEMBER_ALIVE || member->probe.refused_since != 0 ||
             member->probe.disk_failed) {
             continue;
@@ -184,9 +191,8 @@ has_sole_copy_in_memory(const OrrNode *node)
     return orr_node_lacks_log(node);
 }
 
-/* A new shard can have keys of an open slot before it owns any. */
-static bool
-has_slots_or_moved_keys(const OrrNode *node)
+bool
+orr_node_has_slots_or_moved_keys(const OrrNode *node)
 {
     return orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys;
 }
@@ -202,7 +208,7 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
         orr_node_is_storing_copy(node)) {
         return true;
     }
-    if (!has_slots_or_moved_keys(node) || primary == NULL) {
+    if (!orr_node_has_slots_or_moved_keys(node) || primary == NULL) {
         return false;
     }
     if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {
@@ -222,7 +228,7 @@ static void
 warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
 {
     bool replica_lags = node->era.kind->streams && orr_node_is_primary(node) &&
-                        !node->role.forgotten && has_slots_or_moved_keys(node) &&
+                        !node->role.forgotten && orr_node_has_slots_or_moved_keys(node) &&
                         orr_copies_least_offset(node) < node->context.offset;
 
     if (replica_lags || look_at_mates(node) != ORR_SHARING_DONE) {
@@ -271,9 +277,11 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     if (node->leaving.until == 0 || now_ns < node->leaving.again_at) {
         return;
     }
-    /* The hand-over keeps all of its time after a full copy, or after an election. */
-    if (orr_node_is_storing_copy(node) || node->role.handover.waiting) {
+    /* The wait begins again after a full copy, with a bid, and with its victory. */
+    if (orr_node_is_storing_copy(node)) {
         wait_from(node, now_ns);
+    } else if (!orr_node_is_primary(node) && node->role.handover.bids_until > now_ns) {
+        wait_from(node, node->role.handover.bids_until - node->context.lease_length.own_ns);
     } else if (orr_node_is_primary(node) && node->role.promoted_at != 0) {
         wait_from(node, node->role.promoted_at);
     }

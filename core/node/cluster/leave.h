@@ -48,6 +48,8 @@ bool orr_node_has_departed_vote(const OrrNode *node);
 /* True at a drained primary until the voters in reach report that they no longer count its
  * vote. The function probes them. */
 bool orr_node_awaits_voters(OrrNode *node, OrrEffects *out);
+/* A new shard can have keys of an open slot before it owns any slot. */
+bool orr_node_has_slots_or_moved_keys(const OrrNode *node);
 OrrStatus orr_node_on_leave(OrrNode *node, OrrEffects *out);
 void orr_node_leave_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_leave_deadline(const OrrNode *node);

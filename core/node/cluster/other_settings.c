@@ -104,7 +104,12 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
         set_bits(node, HAS_OLD_MEMBER, HAS_OLD_MEMBER);
     }
     if (orr_node_may_lose_data(node)) {
-        set_bits(node, IS_KNOWN_AS_CACHE | HAS_CACHE_DATA, IS_KNOWN_AS_CACHE | HAS_CACHE_DATA);
+        /* A replica may have lasting data of its primary. */
+        bool keeps_kind =
+            !orr_node_is_primary(node) && (saved->settings & HAS_MATE_WITH_DATA) != 0;
+        unsigned bits = IS_KNOWN_AS_CACHE | (keeps_kind ? 0 : HAS_CACHE_DATA);
+
+        set_bits(node, bits, bits);
     }
 }
 

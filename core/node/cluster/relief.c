@@ -27,7 +27,7 @@ wants_relief(const OrrNode *node)
     bool slow = node->disk.lasting_ns != 0;
 
     return (slow || node->data.disk_failed) && orr_node_leads(node) &&
-           orr_node_self(node)->shard->slot_count > 0 && !ORR_NAIVE(settings, SICK_DISK_STAYS);
+           orr_node_has_slots_or_moved_keys(node) && !ORR_NAIVE(settings, SICK_DISK_STAYS);
 }
 
 /* The replica whose turn it is to hear of it, or NULL. */

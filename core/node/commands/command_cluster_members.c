@@ -273,7 +273,22 @@ is_still_needed(OrrNode *node)
         return orr_quiesce_self(node) != ORR_QUIESCE_DONE || orr_node_is_needed_as_voter(node);
     }
     return orr_node_awaits_voters(node, node->out) || orr_node_has_departed_vote(node) ||
-           (orr_node_self(node)->shard->slot_count == 0 && orr_node_must_pass_on_vote(node));
+           (orr_node_self(node)->shard->slot_count == 0 &&
+            (orr_node_must_pass_on_vote(node) || orr_quiesce_self(node) != ORR_QUIESCE_DONE));
+}
+
+static void
+warn_of_reset(OrrNode *node)
+{
+    if (node->role.forgotten || !orr_node_has_slots_or_moved_keys(node)) {
+        return;
+    }
+    if (orr_copies_may_be_last(node, 0)) {
+        orr_node_warn(node, "drops what may be the last copy of its shard's keys", node->out);
+    } else if (orr_node_is_primary(node) && node->era.kind->streams &&
+               orr_copies_least_offset(node) < node->context.offset) {
+        orr_node_warn(node, "is reset while a replica may lack its last deletes", node->out);
+    }
 }
 
 void
@@ -314,10 +329,7 @@ orr_cluster_reset(OrrCommandContext *context)
         return;
     }
     orr_cluster_trace_admin(context);
-    if (!node->role.forgotten && orr_node_self(node)->shard->slot_count > 0 &&
-        orr_copies_may_be_last(node, 0)) {
-        orr_node_warn(node, "drops what may be the last copy of its shard's keys", node->out);
-    }
+    warn_of_reset(node);
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
     node->boot.reset(node, hard, client->id, node->out);
 }

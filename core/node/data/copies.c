@@ -128,6 +128,7 @@ orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage
 {
     if (message->type == ORR_MESSAGE_SYNC_REQUEST) {
         member->probe.takes_our_data = orr_replication_would_send(node->replication, message);
+        member->probe.asked_with_data = message->sync.offset > 0;
         member->probe.stays_for = 0; /* A full copy may follow, which it has yet to store. */
     }
 }

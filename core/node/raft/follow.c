@@ -62,6 +62,15 @@ orr_follow_forget_again(OrrNode *node, OrrEffects *out)
 }
 
 /* The ban on a disk does not count the time for which the node was down. */
+bool
+orr_follow_doubts_ban(const OrrNode *node, const OrrMember *member)
+{
+    const OrrConsensus *self = node->consensus;
+
+    return self->phase == ORR_PHASE_LOG &&
+           (!self->joined || orr_cluster_map_member(self->map, &member->id) != NULL);
+}
+
 void
 orr_follow_end_old_bans(OrrNode *node)
 {

@@ -686,6 +686,7 @@ const OrrCoordinator orr_raft_coordinator = {
     .is_held_up_by = orr_founding_is_held_up_by,
     .is_stuck = is_stuck,
     .needs_raft = needs_raft,
+    .doubts_ban = orr_follow_doubts_ban,
     .wait_reason = orr_consensus_wait_reason,
     .describe = orr_consensus_describe,
     .view = orr_consensus_view,

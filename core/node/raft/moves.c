@@ -75,8 +75,9 @@ orr_raft_conclude_range(OrrNode *node, OrrRangeMove *move)
          ORR_PLANTED(&node->config.settings, STAGED_DROPPED))) {
         orr_range_delete(node, move, true);
     }
+    /* The value 1 stands for a cluster that has come from epoch-vote. */
     move->may_have_served =
-        move->inherited && move->view.imports && node->consensus->saved.left_log != 0;
+        move->inherited && move->view.imports && node->consensus->saved.left_log > 1;
     note_outcome(node, move);
     orr_range_clean(node, move, false);
 }
