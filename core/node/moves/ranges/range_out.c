@@ -3,6 +3,8 @@
 #include "node/moves/ranges/range.h"
 
 #define STATE_PATIENCE_MIN (10 * ORR_NS_PER_S)
+#define COPY_RATE_MIN (64u << 10) /* bytes a second */
+#define COPY_SECONDS_MAX 300u
 
 void
 orr_range_out_begin(OrrNode *node, OrrRangeMove *move, bool paced)
@@ -261,6 +263,11 @@ watch(OrrNode *node, OrrRangeMove *move)
     bool waits = view->state == ORR_RANGE_STARTING ||
                  (view->state == ORR_RANGE_FOLLOWING && !orr_stream_is_full(move->out.stream));
 
+    /* The replicas of the target may have yet to get all of the copy. */
+    if (view->state == ORR_RANGE_FOLLOWING && !move->stored) {
+        patience_ns +=
+            (OrrTime)MIN(view->bytes / COPY_RATE_MIN, COPY_SECONDS_MAX) * ORR_NS_PER_S;
+    }
     if (orr_range_sees_new_map(node, move)) {
         check_slots(node, move);
     }
