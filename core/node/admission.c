@@ -309,7 +309,7 @@ find_forgotten_speaker(OrrNode *node, const OrrAddress *from, const OrrMember *m
         return admit(node, from, message, out);
     }
     /* The member would believe a refusal, and stop serving. */
-    if (node->coordinator->doubts_ban != NULL && node->coordinator->doubts_ban(node, member)) {
+    if (node->coordinator->doubts_ban != NULL && node->coordinator->doubts_ban(node, message)) {
         return NULL;
     }
     refuse(node, from, message, ORR_REFUSAL_FORGOTTEN, "forgotten", out);

@@ -100,8 +100,8 @@ typedef struct OrrCoordinator {
     bool (*is_stuck)(const OrrNode *node);
     /* Returns true if only nodes with ORR_CAN_RAFT may join. */
     bool (*needs_raft)(const OrrNode *node);
-    /* Returns true if the ban of that member may have ended while this node was down. */
-    bool (*doubts_ban)(const OrrNode *node, const OrrMember *member);
+    /* Returns true if the ban of the sender may have ended while this node was down. */
+    bool (*doubts_ban)(const OrrNode *node, const OrrMessage *message);
     /* Says why the kind keeps this node from serving or from taking over; or NULL. */
     const char *(*wait_reason)(const OrrNode *node);
     /* Appends the kind's lines of CLUSTER INFO. */

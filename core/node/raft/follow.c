@@ -61,14 +61,30 @@ orr_follow_forget_again(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* True if the sender knows nothing of the log that this node lacks. */
+static bool
+is_behind(const OrrConsensus *self, const OrrMessage *message)
+{
+    const OrrPulseLog *log = &message->pulse.log;
+
+    if (orr_message_body(message->type) != ORR_BODY_PULSE || log->applied == 0) {
+        return false;
+    }
+    return log->id == orr_raft_status(self->log.raft).log_id
+               ? log->applied <= MAX(self->map->index, self->commit.index)
+               : log->id == self->saved.left_log;
+}
+
 /* The ban on a disk does not count the time for which the node was down. */
 bool
-orr_follow_doubts_ban(const OrrNode *node, const OrrMember *member)
+orr_follow_doubts_ban(const OrrNode *node, const OrrMessage *message)
 {
     const OrrConsensus *self = node->consensus;
+    bool is_listed = orr_cluster_map_member(self->map, &message->sender) != NULL &&
+                     self->map->index >= self->commit.index; /* A start may apply less. */
 
     return self->phase == ORR_PHASE_LOG &&
-           (!self->joined || orr_cluster_map_member(self->map, &member->id) != NULL);
+           (is_listed || (!self->joined && !is_behind(self, message)));
 }
 
 void

@@ -454,7 +454,7 @@ void orr_follow_map(OrrNode *node, OrrEffects *out);
 /* Call it for an accepted FORGET. */
 void orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out);
 void orr_follow_forget_again(OrrNode *node, OrrEffects *out);
-bool orr_follow_doubts_ban(const OrrNode *node, const OrrMember *member);
+bool orr_follow_doubts_ban(const OrrNode *node, const OrrMessage *message);
 /* Ends the bans of members that the map lists. */
 void orr_follow_end_old_bans(OrrNode *node);
 void orr_follow_voters(OrrNode *node);
