@@ -183,7 +183,7 @@ typedef struct OrrProbe {
     bool had_unsaved_offset; /* Its latest answer had OrrPulse.has_unsaved_offset. */
     uint64_t slots_digest;   /* Its latest probe or answer had this digest of the slot map. */
     bool has_rough_clock;    /* Its latest answer was too slow to confirm this node's clock. */
-    bool asked_with_data;    /* Its last SYNC_REQUEST to this node had an offset. */
+    bool has_followed;       /* It has acknowledged this node's stream, or asked with data. */
     /* It had this digest of the slot map when it last reported no change of the voters. */
     uint64_t settled_slots_digest;
 } OrrProbe;

@@ -219,7 +219,7 @@ orr_quiesce_before_replicate(OrrCommandContext *context)
 
     /* An empty primary may have deleted keys that its replicas still have. */
     if (own == ORR_QUIESCE_LAST_COPY && orr_keyspace_count(node->keyspace) == 0 &&
-        !orr_node_is_primary(node)) {
+        (!orr_node_is_primary(node) || node->context.offset == 0)) {
         own = ORR_QUIESCE_UNDER_WAY;
     }
     return waits_or_refuses(context, own);
@@ -231,9 +231,8 @@ is_needed_as_copy(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
 
-    return (self->shard->slot_count > 0 || node->context.moves_keys) &&
-           node->era.kind->streams && !orr_copies_is_last_member(self) &&
-           orr_copies_may_be_last(node, 0);
+    return orr_node_has_slots_or_moved_keys(node) && node->era.kind->streams &&
+           !orr_copies_is_last_member(self) && orr_copies_may_be_last(node, 0);
 }
 
 void

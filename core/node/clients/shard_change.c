@@ -10,7 +10,7 @@ static bool
 may_have_last_copy(const OrrNode *node, OrrTime since_ns)
 {
     return orr_copies_may_be_last(node, since_ns) &&
-           (orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys ||
+           (orr_node_has_slots_or_moved_keys(node) || node->transit.holds != NULL ||
             orr_node_keeps_called_off(node));
 }
 

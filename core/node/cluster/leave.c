@@ -27,11 +27,11 @@ is_stopping(const OrrNode *node, const OrrMember *member)
            node->era.kind->handed_to(node, &member->id) == ORR_SHARING_IMPOSSIBLE;
 }
 
-/* Such a replica could be elected before its full copy has ended. An empty one could not. */
+/* Such a replica could be elected before its full copy has ended. A new one could not. */
 static bool
 has_old_data(const OrrNode *node, const OrrMember *replica)
 {
-    return node->era.kind->streams && replica->probe.asked_with_data;
+    return node->era.kind->streams && replica->probe.has_followed;
 }
 
 static Replicas
@@ -277,8 +277,10 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     if (node->leaving.until == 0 || now_ns < node->leaving.again_at) {
         return;
     }
-    /* The wait begins again after a full copy, with a bid, and with its victory. */
-    if (orr_node_is_storing_copy(node)) {
+    /* The wait begins again after a full copy, after the last writes of a paused primary, with
+     * a bid, and with its victory. */
+    if (orr_node_is_storing_copy(node) ||
+        (node->role.handover.waiting && node->role.handover.ready)) {
         wait_from(node, now_ns);
     } else if (!orr_node_is_primary(node) && node->role.handover.bids_until > now_ns) {
         wait_from(node, node->role.handover.bids_until - node->context.lease_length.own_ns);

@@ -280,7 +280,8 @@ is_still_needed(OrrNode *node)
 static void
 warn_of_reset(OrrNode *node)
 {
-    if (node->role.forgotten || !orr_node_has_slots_or_moved_keys(node)) {
+    if (node->role.forgotten ||
+        (!orr_node_has_slots_or_moved_keys(node) && node->transit.holds == NULL)) {
         return;
     }
     if (orr_copies_may_be_last(node, 0)) {

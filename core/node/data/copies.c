@@ -126,9 +126,10 @@ orr_copies_is_attached(const OrrNode *node, const OrrMember *member)
 void
 orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage *message)
 {
+    member->probe.has_followed |= message->type == ORR_MESSAGE_STREAM_ACK;
     if (message->type == ORR_MESSAGE_SYNC_REQUEST) {
         member->probe.takes_our_data = orr_replication_would_send(node->replication, message);
-        member->probe.asked_with_data = message->sync.offset > 0;
+        member->probe.has_followed |= message->sync.offset > 0;
         member->probe.stays_for = 0; /* A full copy may follow, which it has yet to store. */
     }
 }
@@ -324,7 +325,7 @@ orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns)
         }
     }
     return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
-           orr_keyspace_count(node->keyspace) > 0;
+           (orr_keyspace_count(node->keyspace) > 0 || node->transit.holds != NULL);
 }
 
 bool
