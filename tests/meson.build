@@ -10,6 +10,9 @@ test_deps = [orrery_dep, cunit_dep, xxhash_dep]
 # These tests take more than ten seconds under the sanitizers.
 slow_tests = ['plan', 'hunt', 'replication_random', 'enumeration', 'disk_faults', 'placement_changes',
   'meet', 'gossip', 'cli_scenario', 'cli_shrink', 'cli_long_work']
+# Only --long runs these.
+long_tests = ['enumeration', 'patterns_5-primaries', 'patterns_5-witness', 'patterns_5-copies', 'patterns_5-two-replicas',
+  'live_scenario', 'live_pressure', 'live_reshard', 'live_audit_lww', 'live_warm_valkey', 'peers_rebalance']
 
 # for rigs/codec_rig.h
 codec_rig_dep = declare_dependency(sources: files('../sim/world/codecs.c'),

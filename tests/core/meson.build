@@ -181,7 +181,8 @@ foreach folder, names : core_tests
     test(name,
       executable('test_' + name, folder / 'test_' + name + '.c', c_args: test_args,
         link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps),
-      suite: ['core/' + folder] + (name in slow_tests ? ['slow'] : []), timeout: name in slow_tests ? 360 : 120)
+      suite: ['core/' + folder] + (name in long_tests ? ['long'] : []) + (name in slow_tests ? ['slow'] : []),
+      timeout: name in slow_tests ? 360 : 120)
   endforeach
 endforeach
 
@@ -217,7 +218,7 @@ foreach shape : ['4-primaries', '4-one-replica', '4-copies',
                  '5-primaries', '5-two-replicas', '5-witness', '5-copies',
                  'raft-4-copies', 'raft-4-one-replica']
   test('patterns_' + shape, test_patterns, args: shape, timeout: 300,
-    suite: ['core/node', shape in ['5-primaries', '5-witness', '5-copies'] ? 'long' : 'slow'])
+    suite: ['core/node', 'patterns_' + shape in long_tests ? 'long' : 'slow'])
 endforeach
 # In these one-way patterns a bid needs a relay, or a replica that is cut off stands too early.
 foreach shape, patterns : {'raft-5-copies': ['283854', '349405', '671837', '684816', '852952'],

@@ -36,8 +36,8 @@ live_scripts = {
   'ops.sh': 90,
 }
 foreach file, seconds : live_scripts
-  test(file.split('.')[0], find_program(file), args: orreryd_exe, suite: on_servers,
-    is_parallel: false, timeout: seconds)
+  test(file.split('.')[0], find_program(file), args: orreryd_exe,
+    suite: on_servers + (file.split('.')[0] in long_tests ? ['long'] : []), is_parallel: false, timeout: seconds)
 endforeach
 
 test('live_app', find_program('live_app.py'), suite: on_servers, timeout: 120,

@@ -55,21 +55,23 @@ forgotten-uncounted two.yaml 20 which no majority of the voters has stored
 no-lease six.yaml 40 at the same time
 EOT
 
-# A small run elects a replica that has been away, so it finds a lease that is not awaited.
-exits 1 --small --seed 271 --runs 160 --plant no-lease --shrink-runs 0 -o small
-grep -q 'at the same time' out || complain "small runs miss no-lease: $(cat out)"
+if [ -n "${ORR_TEST_ALL:-}" ]; then # These searches are long.
+    # A small run elects a replica that has been away, so it finds a lease that is not awaited.
+    exits 1 --small --seed 271 --runs 160 --plant no-lease --shrink-runs 0 -o small
+    grep -q 'at the same time' out || complain "small runs miss no-lease: $(cat out)"
 
-# A routine run has no fault that could excuse the last writes of a forgotten node.
-exits 1 --routine --seed 201 --runs 200 --plant forget-at-once --shrink-runs 0 -o routine
-grep -q 'acknowledged write' out || complain "routine runs miss forget-at-once: $(cat out)"
+    # A routine run has no fault that could excuse the last writes of a forgotten node.
+    exits 1 --routine --seed 201 --runs 200 --plant forget-at-once --shrink-runs 0 -o routine
+    grep -q 'acknowledged write' out || complain "routine runs miss forget-at-once: $(cat out)"
 
-# These runs forget voters on both sides of a cut.
-exits 1 --owners --seed 1 --runs 200 --plant forgotten-uncounted --shrink-runs 0 -o owners
-grep -q 'at most one' out || complain "--owners misses forgotten-uncounted: $(cat out)"
+    # These runs forget voters on both sides of a cut.
+    exits 1 --owners --seed 1 --runs 200 --plant forgotten-uncounted --shrink-runs 0 -o owners
+    grep -q 'at most one' out || complain "--owners misses forgotten-uncounted: $(cat out)"
 
-# Only the hold on an added slot keeps its new owner from serving beside a cut-off lww member.
-exits 1 --reassign --seed 1 --runs 25 --set replication=lww --set coordination=raft --plant added-unheld --shrink-runs 0 -o held
-grep -q 'at most one node serves' out || complain "--reassign misses added-unheld: $(cat out)"
+    # Only the hold on an added slot keeps its new owner from serving beside a cut-off lww member.
+    exits 1 --reassign --seed 1 --runs 25 --set replication=lww --set coordination=raft --plant added-unheld --shrink-runs 0 -o held
+    grep -q 'at most one node serves' out || complain "--reassign misses added-unheld: $(cat out)"
+fi
 
 # The file holds in spite of the plant, and a mutation of it does not. Its deadline is dropped.
 cat mine.yaml - >near.yaml <<'EOT'

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Same seed, same trace: each scenario runs once with each program. Programs that are built with -O0 are slow, so
-# they get only a sixth of the scenarios, and no long one. With ORR_TEST_ALL=1, as in `./dev sweep`, they get all.
+# Same seed, same trace: each scenario runs once with each program, but only a third of scenarios/found does.
+# Programs that are built with -O0 are slow, so they get only a sixth of the scenarios, and no long one.
+# With ORR_TEST_ALL=1, as in `./dev sweep`, all programs get all scenarios.
 # A verdict that scenarios.sh has left in the folder ORR_VERDICTS gives the seed, and spares the first program's run.
 #   tests/sim/determinism.sh JOBS ORRERY...
 set -uo pipefail
@@ -40,4 +41,5 @@ one() {
     echo "ok determinism $name"
 }
 export -f one
-git ls-files 'scenarios/*.yaml' | grep -v /scale/ | xargs -P "$jobs" -I{} bash -c 'one "$@"' _ {} "${programs[@]}"
+git ls-files 'scenarios/*.yaml' | grep -v /scale/ |
+    awk -F / -v all="${ORR_TEST_ALL:-}" 'all || $2 != "found" || (length($NF) - length(".yaml")) % 3 == 0' | xargs -P "$jobs" -I{} bash -c 'one "$@"' _ {} "${programs[@]}"

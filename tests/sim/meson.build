@@ -42,5 +42,5 @@ test('live_redis', find_program('live_redis.py'), args: orrery_exe, suite: ['sim
   is_parallel: false, timeout: 240)
 if get_option('daemon')
   test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],
-    suite: ['sim', 'servers'], is_parallel: false, timeout: 120)
+    suite: ['sim', 'servers'] + ('live_scenario' in long_tests ? ['long'] : []), is_parallel: false, timeout: 120)
 endif

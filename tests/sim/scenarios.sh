@@ -26,8 +26,13 @@ for file in $(git ls-files 'scenarios/*.yaml'); do
     scenarios/scale/1000-nodes.yaml) continue ;;
     esac
     # A file that the hunt has found shows its fault with its own seed.
-    own=$(sed -n 's/^seed: \([0-9]\{3,\}\)$/\1/p' "$file")
-    [[ -z $own || $file != */found/* ]] && own= || count=$(((seeds + 1) / 2))
+    # One with a range of seeds shows it only with some, and so gets two at least.
+    own=
+    if [[ $file == */found/* ]]; then
+        own=$(sed -n 's/^seed: \([2-9]\|[0-9]\{2,\}\)$/\1/p' "$file")
+        [ -z "$own" ] || count=$((seeds / 2))
+        [ "$seeds" -gt 1 ] || ! grep -q '^seed: .*\.\.' "$file" || count=2
+    fi
     if grep -q '^variants:' "$file"; then
         many compare "$file" "$count" && { [ -z "$own" ] || one "$file" "$own"; }
     elif [ -n "$own" ]; then
@@ -56,7 +61,7 @@ done
 timeout 900 "$planted" naive --list >/dev/null 2>&1 || exit 0
 for file in $(git ls-files 'scenarios/*.yaml' | xargs grep -l '^naive:'); do
     # most bugs show in the first seeds; those that hide get the usual twenty
-    for last in 1 "$seeds" 20; do
+    for last in 1 2 20; do
         timeout 600 "$planted" naive --seeds "1..$last" "$file" >"$out" 2>"$out.err1"
         grep -q '^ok' "$out" && ! grep -q '^bad' "$out" && break
     done

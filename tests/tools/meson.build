@@ -35,11 +35,12 @@ if get_option('daemon')
   endforeach
   foreach kind : ['async', 'spread', 'lww', 'lww-spread', 'redis']
     test('live_audit_' + kind, find_program('live_audit.py'),
-      args: [orrery_exe, orreryd_exe, kind], suite: ['tools', 'servers'], timeout: 240)
+      args: [orrery_exe, orreryd_exe, kind], timeout: 240,
+      suite: ['tools', 'servers'] + ('live_audit_' + kind in long_tests ? ['long'] : []))
   endforeach
   foreach part : ['files', 'orreryd', 'valkey']
     test('live_warm_' + part, find_program('live_warm.py'), args: [orrery_exe, orreryd_exe, part],
-      suite: ['tools', 'servers'], timeout: 240)
+      suite: ['tools', 'servers'] + ('live_warm_' + part in long_tests ? ['long'] : []), timeout: 240)
   endforeach
   foreach part : ['files', 'servers']
     test('live_import_' + part, find_program('live_import.py'), args: [orrery_exe, orreryd_exe, part],
@@ -51,8 +52,8 @@ if get_option('daemon')
     test('peers_tools_' + part, find_program('peers_tools.py'),
       args: [orrery_exe, orreryd_exe, part], suite: ['tools', 'servers'], timeout: 240)
   endforeach
-  test('peers_rebalance', find_program('peers_rebalance.py'), args: orrery_exe, suite: ['tools', 'servers'],
-    timeout: 300)
+  test('peers_rebalance', find_program('peers_rebalance.py'), args: orrery_exe,
+    suite: ['tools', 'servers'] + ('peers_rebalance' in long_tests ? ['long'] : []), timeout: 300)
   test('live_remote', find_program('live_remote.py'), args: [orrery_exe, orreryd_exe],
     suite: ['tools', 'servers'], is_parallel: false, timeout: 60)
 endif
