@@ -262,10 +262,29 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
         return ORR_REFUSED;
     }
     wait_from(node, node->now.mono_ns);
+    node->leaving.is_replica = !orr_node_is_primary(node);
     node->leaving.again_at = node->leaving.tell_at = node->now.mono_ns;
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "hands over before it leaves", out);
     orr_node_leave_time(node, out);
     return ORR_OK;
+}
+
+/* The wait begins again after a full copy. At a replica it also does so after the last writes
+ * of a paused primary, with a bid, and with the first victory. */
+static void
+extend_wait(OrrNode *node)
+{
+    OrrTime now_ns = node->now.mono_ns;
+
+    if (node->leaving.is_replica && orr_node_is_primary(node)) {
+        node->leaving.is_replica = false;
+        wait_from(node, now_ns);
+    } else if (orr_node_is_storing_copy(node) ||
+               (node->role.handover.waiting && node->role.handover.ready)) {
+        wait_from(node, now_ns);
+    } else if (node->leaving.is_replica && node->role.handover.bids_until > now_ns) {
+        wait_from(node, node->role.handover.bids_until - node->context.lease_length.own_ns);
+    }
 }
 
 void
@@ -277,16 +296,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     if (node->leaving.until == 0 || now_ns < node->leaving.again_at) {
         return;
     }
-    /* The wait begins again after a full copy, after the last writes of a paused primary, with
-     * a bid, and with its victory. */
-    if (orr_node_is_storing_copy(node) ||
-        (node->role.handover.waiting && node->role.handover.ready)) {
-        wait_from(node, now_ns);
-    } else if (!orr_node_is_primary(node) && node->role.handover.bids_until > now_ns) {
-        wait_from(node, node->role.handover.bids_until - node->context.lease_length.own_ns);
-    } else if (orr_node_is_primary(node) && node->role.promoted_at != 0) {
-        wait_from(node, node->role.promoted_at);
-    }
+    extend_wait(node);
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
     tell_mates(node);
     if (!has_cause_to_stay(node, out) || now_ns >= node->leaving.until) {

@@ -25,6 +25,7 @@ typedef struct OrrLeaving {
     OrrTime again_at;       /* the next look at the replicas */
     OrrTime tell_at;        /* the next word to the one that is to take over */
     OrrId told;             /* The last word went to this replica. */
+    bool is_replica;        /* The node has been no primary since it began to leave. */
     OrrTime quiesced_until; /* A pause of the clients with this end is that of quiesce.c. */
     OrrTime quiesced_at;    /* That pause began then. */
     bool has_passed_on;     /* Other members of lww have all writes from before that pause. */

@@ -341,7 +341,9 @@ is_leaving_cache(const OrrNode *node)
 bool
 orr_node_has_cache_data(const OrrNode *node)
 {
-    return orr_node_may_lose_data(node) || (node->saved.settings & HAS_CACHE_DATA) != 0;
+    /* The moves of a cache wait for a running replica that is none. */
+    return orr_node_may_lose_data(node) ||
+           ((node->saved.settings & HAS_CACHE_DATA) != 0 && !node->saved.has_followed);
 }
 
 /* A replica has the kind of data of the primary that it follows. A former cache serves only
@@ -396,6 +398,12 @@ orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
 
     if (node->life != ORR_LIFE_UP) {
         return;
+    }
+    if (!node->saved.has_followed && !orr_node_is_primary(node) && node->era.kind->streams) {
+        OrrReplicationView view;
+
+        node->era.kind->view(node, &view);
+        node->saved.has_followed = view.link_up;
     }
     kind = holds_cache_data(node) ? HAS_CACHE_DATA : 0;
     if (kind != (node->saved.settings & HAS_CACHE_DATA)) {

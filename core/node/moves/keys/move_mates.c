@@ -104,13 +104,15 @@ table_of_data(const OrrNode *node)
     return MIN(number, moves->number);
 }
 
-/* The replica of a former cache takes all keys that it gets for lasting data. */
+/* A replica that is no cache takes all keys that it gets for lasting data. */
 static bool
-has_yet_to_drop_keys(const OrrNode *node)
+has_yet_to_drop_keys(const OrrNode *node, const OrrMember *replica)
 {
     const GArray *slots = node->moves->open;
+    bool are_caches = orr_node_may_lose_data(node) && replica->probe.has_told_settings &&
+                      !replica->probe.keeps_data;
 
-    for (guint i = 0; i < slots->len && !orr_node_may_lose_data(node); i++) {
+    for (guint i = 0; i < slots->len && !are_caches; i++) {
         if (g_array_index(slots, OrrOpenSlot, i).has_stale_keys) {
             return true;
         }
@@ -131,7 +133,7 @@ orr_mates_needs_table_first(OrrNode *node, OrrMember *peer, const OrrMessage *re
         !orr_replication_would_send(node->replication, request)) {
         return false;
     }
-    if (has_yet_to_drop_keys(node)) {
+    if (has_yet_to_drop_keys(node, peer)) {
         orr_copies_note_request(node, peer, request); /* The primary may wait to hear it. */
         return true;
     }
