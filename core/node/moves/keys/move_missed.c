@@ -361,7 +361,8 @@ ask_shards(OrrNode *node, OrrEffects *out)
     OrrMove question = {.version = orr_slotmap_digest(node->context.slotmap),
                         .flags =
                             ORR_CHECK_HELD | (node->era.kind->streams ? 0 : ORR_CHECK_DISCARD)};
-    bool waits = false;
+    bool waits =
+        !node->role.ready; /* A node without files has yet to hear of the other shards. */
 
     search->number = search->number != 0 ? search->number : orr_move_next_number(node);
     search->ask_at = node->now.mono_ns + ORR_MOVE_AGAIN;
