@@ -342,8 +342,8 @@ bool
 orr_node_has_cache_data(const OrrNode *node)
 {
     /* The moves of a cache wait for a running replica that is none. */
-    return orr_node_may_lose_data(node) ||
-           ((node->saved.settings & HAS_CACHE_DATA) != 0 && !node->saved.has_followed);
+    return orr_node_may_lose_data(node) || ((node->saved.settings & HAS_CACHE_DATA) != 0 &&
+                                            orr_id_is_none(&node->saved.followed));
 }
 
 /* A replica has the kind of data of the primary that it follows. A former cache serves only
@@ -374,6 +374,23 @@ holds_cache_data(const OrrNode *node)
     return view.link_up || node->era.kind->merges ? !so_far : so_far;
 }
 
+static void
+note_following(OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    OrrReplicationView view;
+
+    if (orr_node_is_primary(node) || !node->era.kind->streams ||
+        orr_id_equal(&shard->primary, &node->saved.followed)) {
+        return;
+    }
+    node->era.kind->view(node, &view);
+    bool is_in_sync =
+        view.link_up && view.in_sync_ns >= 0 && node->context.data_epoch >= shard->since;
+
+    node->saved.followed = is_in_sync ? shard->primary : ORR_ID_NONE;
+}
+
 OrrMember *
 orr_node_unaware_heir(const OrrNode *node)
 {
@@ -399,12 +416,7 @@ orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
     if (node->life != ORR_LIFE_UP) {
         return;
     }
-    if (!node->saved.has_followed && !orr_node_is_primary(node) && node->era.kind->streams) {
-        OrrReplicationView view;
-
-        node->era.kind->view(node, &view);
-        node->saved.has_followed = view.link_up;
-    }
+    note_following(node);
     kind = holds_cache_data(node) ? HAS_CACHE_DATA : 0;
     if (kind != (node->saved.settings & HAS_CACHE_DATA)) {
         set_bits(node, HAS_CACHE_DATA, kind);

@@ -27,7 +27,7 @@ typedef struct OrrSaved {
         bool kept_data;    /* The mate of an unconfirmed ban was no cache. */
         bool are_in_state; /* STATE keeps their tombstones, because CONFIG may lack them. */
     } ended_bans;
-    bool has_followed; /* This process has followed the stream of a primary. */
+    OrrId followed; /* This process has been in sync with this, its latest primary; or none. */
     struct {
         uint64_t count; /* This counts the calls of orr_node_save_claims(). */
         bool failed;
