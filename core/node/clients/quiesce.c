@@ -120,6 +120,18 @@ orr_quiesce_end(OrrNode *node)
     }
 }
 
+void
+orr_quiesce_keep_own_pause(OrrNode *node)
+{
+    OrrTime until = node->leaving.quiesced_until;
+    bool is_paused = node->now.mono_ns < until && until <= node->data.paused_until;
+
+    orr_clients_unpause(node);
+    if (is_paused) {
+        orr_clients_pause(node, until, true);
+    }
+}
+
 /* Commands */
 
 bool

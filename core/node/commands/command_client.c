@@ -1,4 +1,5 @@
 /* command_client.c - CLIENT: who is connected, and what may be done about it. */
+#include "node/clients/quiesce.h"
 #include "node/clients/session.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command.h"
@@ -164,7 +165,7 @@ run_pause(OrrCommandContext *context)
 static void
 run_unpause(OrrCommandContext *context)
 {
-    orr_clients_unpause(orr_command_node(context));
+    orr_quiesce_keep_own_pause(orr_command_node(context));
     orr_reply_ok(context->reply);
 }
 
