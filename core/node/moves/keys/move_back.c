@@ -225,6 +225,9 @@ orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out)
         } else if (open->has_stale_keys) {
             open->has_stale_keys = false;
             drop_cells(node, open->slot, out);
+        } else if (open->has_lost_lease &&
+                   orr_keyspace_count_slot(node->keyspace, open->slot) == 0) {
+            open->has_lost_lease = false; /* The slot has no keys that could be stale. */
         }
     }
 }
