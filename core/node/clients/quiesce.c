@@ -121,7 +121,7 @@ orr_quiesce_end(OrrNode *node)
 }
 
 void
-orr_quiesce_keep_own_pause(OrrNode *node)
+orr_quiesce_end_operator_pauses(OrrNode *node)
 {
     OrrTime until = node->leaving.quiesced_until;
     bool is_paused = node->now.mono_ns < until && until <= node->data.paused_until;

@@ -15,7 +15,7 @@ bool orr_quiesce_park(OrrNode *node, OrrClient *client);
 /* Ends that pause when the node has left, so that its clients can turn to others. */
 void orr_quiesce_end(OrrNode *node);
 /* Ends the pauses of operators. The pause of a node that leaves its shard goes on. */
-void orr_quiesce_keep_own_pause(OrrNode *node);
+void orr_quiesce_end_operator_pauses(OrrNode *node);
 void orr_quiesce_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *message);
 
 #endif

@@ -437,6 +437,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
         node->role.collision_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
         (void)orr_map_propose(node, &bump, ORR_NO_MAP_RECEIPT, out);
     }
+    orr_node_store_kind_of_data(node, out);
     orr_node_tell_heirs(node, out);
     node->coordinator->notice(node, ORR_NOTICE_FENCE, out);
     if (node->context.behind && fence != ORR_FENCE_BEHIND) {

@@ -408,21 +408,26 @@ orr_node_unaware_heir(const OrrNode *node)
 }
 
 void
-orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
+orr_node_store_kind_of_data(OrrNode *node, OrrEffects *out)
 {
-    OrrMember *heir = orr_node_unaware_heir(node);
-    unsigned kind;
-
     if (node->life != ORR_LIFE_UP) {
         return;
     }
     note_following(node);
-    kind = holds_cache_data(node) ? HAS_CACHE_DATA : 0;
+    unsigned kind = holds_cache_data(node) ? HAS_CACHE_DATA : 0;
+
     if (kind != (node->saved.settings & HAS_CACHE_DATA)) {
         set_bits(node, HAS_CACHE_DATA, kind);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
-    if (!is_leaving_cache(node)) {
+}
+
+void
+orr_node_tell_heirs(OrrNode *node, OrrEffects *out)
+{
+    OrrMember *heir = orr_node_unaware_heir(node);
+
+    if (node->life != ORR_LIFE_UP || !is_leaving_cache(node)) {
         return;
     }
     if (heir == NULL) {

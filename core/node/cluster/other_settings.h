@@ -33,6 +33,8 @@ bool orr_node_has_cache_data(const OrrNode *node);
  * heard the new `replication`, so that it would take this node's slots after a failure; or
  * NULL. */
 OrrMember *orr_node_unaware_heir(const OrrNode *node);
+/* Call it in each step. It stores whether the node's data are those of a cache. */
+void orr_node_store_kind_of_data(OrrNode *node, OrrEffects *out);
 /* Call it in each step. It probes these members, one after the other. */
 void orr_node_tell_heirs(OrrNode *node, OrrEffects *out);
 

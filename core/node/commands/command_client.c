@@ -165,7 +165,7 @@ run_pause(OrrCommandContext *context)
 static void
 run_unpause(OrrCommandContext *context)
 {
-    orr_quiesce_keep_own_pause(orr_command_node(context));
+    orr_quiesce_end_operator_pauses(orr_command_node(context));
     orr_reply_ok(context->reply);
 }
 
