@@ -241,6 +241,19 @@ wait_from(OrrNode *node, OrrTime begin_ns)
 {
     node->leaving.until = MAX(node->leaving.until,
                               begin_ns + MIN(LEAVE_MAX, node->config.settings.node_timeout_ns));
+    node->leaving.lag_until = MAX(node->leaving.lag_until, begin_ns + LEAVE_MAX);
+}
+
+/* The members that could keep the data are alive, but none of them has all writes yet. */
+static bool
+has_lagging_successors(const OrrNode *node)
+{
+    if (!orr_node_is_primary(node) || !node->era.kind->streams) {
+        return look_at_mates(node) == ORR_SHARING_UNDER_WAY;
+    }
+    Replicas replicas = look_at_replicas(node);
+
+    return replicas.following > 0 && replicas.ready == NULL;
 }
 
 OrrStatus
@@ -270,7 +283,8 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
 }
 
 /* The wait begins again after a full copy. At a replica it also does so after the last writes
- * of a paused primary, with a bid, and with the first victory. */
+ * of a paused primary, with a bid, and with the first victory. A node timeout may be too short
+ * for a lagging member, so that member gets all of LEAVE_MAX. */
 static void
 extend_wait(OrrNode *node)
 {
@@ -284,6 +298,11 @@ extend_wait(OrrNode *node)
         wait_from(node, now_ns);
     } else if (node->leaving.is_replica && node->role.handover.bids_until > now_ns) {
         wait_from(node, node->role.handover.bids_until - node->context.lease_length.own_ns);
+    }
+    if (has_lagging_successors(node)) {
+        OrrTime until = now_ns + node->config.settings.node_timeout_ns;
+
+        node->leaving.until = MAX(node->leaving.until, MIN(until, node->leaving.lag_until));
     }
 }
 
