@@ -11,7 +11,6 @@
  * In a readmission, a replica is forgotten, misses changes, and is met as its primary goes.
  * A dense run has no episodes: it repeats a few commands among faults that overlap. In an
  * unattended run a node dies during an operation, and then nothing happens for a long time.
- * A routine run has no faults: operators give commands, and one node at a time stops or leaves.
  * In a run with mistakes, one node restarts, mostly empty, and any node gets any command.
  */
 #include "timeline.h"
@@ -521,54 +520,6 @@ draw_unattended(Timeline *self)
         self->last_ms + sim_templates_number(templates, "{long}") + draw->alone_ms;
 }
 
-/* Operators who do not know of each other take the members out of one shard. */
-static void
-draw_joint_departure(Timeline *self)
-{
-    SimDraw *draw = self->draw;
-    g_autofree char *members =
-        sim_templates_expand(&draw->templates, "{leavers} {leaver-mate}");
-    g_auto(GStrv) each = g_strsplit(members, " ", -1);
-
-    if (sim_templates_chance(&draw->templates, 50)) {
-        g_autofree char *failover = g_strdup_printf("admin %s CLUSTER FAILOVER", each[0]);
-
-        add_lines(self, failover, 2 * FIRST_MS - sim_draw_span_ms(draw, 100), NULL);
-    }
-    for (char **member = each; *member != NULL; member++) {
-        sim_draw_command(self, HUNT_JOINT_DEPARTURE, *member,
-                         2 * FIRST_MS + sim_draw_span_ms(draw, 200), 0, NULL);
-    }
-    draw->settle_ms = self->last_ms + 3 * draw->timeout_ms;
-}
-
-/* Each node is back, and has caught up, before the next one goes. */
-static void
-draw_routine(Timeline *self)
-{
-    SimDraw *draw = self->draw;
-    SimTemplates *templates = &draw->templates;
-    unsigned at_ms = FIRST_MS;
-
-    if ((draw->traits & HUNT_REPLICAS) != 0 && draw->cluster->shard_count > 2 &&
-        sim_templates_chance(templates, 30)) {
-        draw_joint_departure(self);
-        return;
-    }
-    for (unsigned i = sim_templates_number(templates, "{1|2|3}"); i > 0; i--) {
-        unsigned lasts_ms = sim_draw_between_ms(draw, 10, 300);
-
-        sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
-        g_array_set_size(self->moments, 0);
-        g_array_append_val(self->moments, at_ms);
-        sim_draw_operations(self, "{1|2|3|5}", at_ms, lasts_ms);
-        sim_draw_command(self, HUNT_DEPARTURE, "{{primary}|{member}}",
-                         sim_draw_near_moment_ms(self), lasts_ms, NULL);
-        at_ms = self->last_ms + lasts_ms + 1500 + 3 * draw->timeout_ms;
-    }
-    draw->settle_ms = self->last_ms + 2 * draw->timeout_ms;
-}
-
 /* All members of a shard but one may lose their data, also twice, and refill over slow links.
  */
 static void
@@ -661,7 +612,7 @@ sim_draw_timeline(SimDraw *draw)
     } else if ((draw->traits & HUNT_UNATTENDED) != 0) {
         draw_unattended(&self);
     } else if ((draw->traits & HUNT_ROUTINE) != 0) {
-        draw_routine(&self);
+        sim_draw_routine(&self);
     } else if ((draw->traits & HUNT_MISTAKES) != 0) {
         draw_mistakes(&self);
     } else if (draw->size == SIM_HUNT_STALE_DISK) {

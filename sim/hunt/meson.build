@@ -10,6 +10,7 @@ sim_sources += files(
   'draw_owners.c',
   'draw_restores.c',
   'draw_retirement.c',
+  'draw_routine.c',
   'draw_setup.c',
   'draw_shifting.c',
   'draw_failback.c',

@@ -93,6 +93,9 @@ void sim_draw_owners(Timeline *self);
 /* draw_retirement.c */
 void sim_draw_retirement(Timeline *self);
 
+/* draw_routine.c */
+void sim_draw_routine(Timeline *self);
+
 /* draw_shifting.c: returns the time at which the last partition ends. */
 typedef void SimDrawCommand(Timeline *self, unsigned at_ms);
 unsigned sim_draw_shifting_sides(Timeline *self, unsigned at_ms, SimDrawCommand *draw_command);

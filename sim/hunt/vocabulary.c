@@ -65,6 +65,7 @@ const SimHuntRow sim_hunt_settings[] = {
     {4, "failover: no", 0, 0, 0, NULL},
     {3, "forget: {2|60}s", 0, 0, 0, NULL},
     {20, "backlog-size: {2|16|64}KiB", 0, 0, 0, NULL},
+    {50, "backlog-size: {2|16|64}KiB", HUNT_ROUTINE, 0, 0, NULL},
     {8, "full-syncs-max: 1", 0, 0, 0, NULL},
     {8, "sync-window-size: {4|32}KiB", 0, 0, 0, NULL},
     {5, "replica-ack: {10|100}ms", 0, 0, 0, NULL},
@@ -211,6 +212,10 @@ const SimHuntRow sim_hunt_small_fleets[] = {
      "log: clients 6  {||asks any member|pinned to {members}}  rate 120/s  keys unique  "
      "mix set 1  timeout 1s",
      HUNT_ROUTINE, 0, HUNT_NEW_KEYS, NULL},
+    /* A replica behind a slow link cannot keep up with this fleet. */
+    {60,
+     "wide: clients 1  rate 40/s  keys uniform 30  mix set 1  value {4|10|20}kB  timeout 1s",
+     HUNT_ROUTINE, HUNT_MAXMEMORY, 0, NULL},
     {30,
      "big: clients 1  rate 10/s  keys uniform 3  only slots {first-slot}  mix set 1  value "
      "100kB",

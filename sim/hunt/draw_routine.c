@@ -1,0 +1,128 @@
+/* The hunt draws routine runs here. They have no faults, so no write may be lost:
+ *
+ *     |--- a replica is slow, and may need a full copy ---|
+ *              ^  ^ operators give commands
+ *                        ^ one node stops or leaves
+ *
+ * Each node is back, and has caught up, before the next one goes.
+ */
+#include "timeline.h"
+
+#define FOR "  for {lasts}"
+#define LINK "shard {shard} -> {node}"
+
+/* No row keeps a node silent for so long that others declare it failed. */
+static const SimHuntRow lags[] = {
+    {4, "bandwidth " LINK " {1|2|4}Mbit" FOR, 0, 0, 0, NULL},
+    {3, "latency " LINK " normal {60|100}ms 10ms" FOR, 0, 0, 0, NULL},
+    {2, "disk slow {node} sync exp {20|50}ms" FOR, 0, 0, 0, NULL},
+    {3, "pause {node}  for {100|200}ms; bandwidth " LINK " {2|4|8}Mbit" FOR, 0, 0, 0, NULL},
+    {0},
+};
+
+#define STOP "stop {node} gracefully  restart after {lasts}"
+
+static const SimHuntRow stops[] = {
+    {1, STOP, 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow absences[] = {
+    {1, STOP "; bandwidth " LINK " {2|4|8}Mbit  for 4s", 0, 0, 0, NULL},
+    {0},
+};
+
+/* The tool stops early. A shard that had no slots then has only an open one. */
+static const SimHuntRow openings[] = {
+    {1, "migrate slots {first-slot} from {source} to {target}  for {20|50|100|200}ms",
+     HUNT_SHARDS, 0, HUNT_KEY_MOVES, "{again}"},
+    {0},
+};
+
+static const SimHuntRow failovers[] = {
+    {1, "admin {node} CLUSTER FAILOVER", 0, 0, 0, NULL},
+    {0},
+};
+
+/* Operators who do not know of each other take the members out of one shard. */
+static void
+draw_joint_departure(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    g_autofree char *members =
+        sim_templates_expand(&draw->templates, "{leavers} {leaver-mate}");
+    g_auto(GStrv) each = g_strsplit(members, " ", -1);
+
+    if (sim_templates_chance(&draw->templates, 50)) {
+        sim_draw_from(self, failovers, each[0], 2 * FIRST_MS - sim_draw_span_ms(draw, 100), 0);
+    }
+    for (char **member = each; *member != NULL; member++) {
+        sim_draw_command(self, HUNT_JOINT_DEPARTURE, *member,
+                         2 * FIRST_MS + sim_draw_span_ms(draw, 200), 0, NULL);
+    }
+    draw->settle_ms = self->last_ms + 3 * draw->timeout_ms;
+}
+
+/* The primary stops while a replica with old data gets a full copy. */
+static void
+draw_stop_during_copy(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    g_autoptr(GPtrArray) rows = sim_draw_rows_of(stops);
+    g_autofree char *trigger = NULL;
+
+    sim_draw_aim_at(draw, draw->leaver_shard);
+    trigger =
+        sim_templates_expand(&draw->templates, "when full sync begins to {leaver} {delay}");
+    sim_draw_from(self, absences, "{leaver}", FIRST_MS, sim_draw_between_ms(draw, 80, 200));
+    sim_draw_among(self, rows, "{primary}", FIRST_MS, sim_draw_between_ms(draw, 100, 600),
+                   trigger);
+    draw->settle_ms = FIRST_MS + 4000 + 10 * draw->timeout_ms;
+}
+
+/* Returns a moment of the lag. A stopping primary waits 5 s, so the lag is shorter. */
+static unsigned
+draw_lag(Timeline *self, unsigned at_ms)
+{
+    unsigned lasts_ms = 500 + sim_templates_below(&self->draw->templates, 1500);
+
+    sim_draw_from(self, lags, "{replica}", at_ms, lasts_ms);
+    self->last_ms = MAX(self->last_ms, at_ms + lasts_ms);
+    return at_ms + sim_templates_below(&self->draw->templates, lasts_ms);
+}
+
+void
+sim_draw_routine(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    bool has_replicas = (draw->traits & HUNT_REPLICAS) != 0;
+    unsigned at_ms = FIRST_MS;
+
+    if (has_replicas && draw->cluster->shard_count > 2 && sim_templates_chance(templates, 30)) {
+        draw_joint_departure(self);
+        return;
+    }
+    if (has_replicas && sim_templates_chance(templates, 15)) {
+        draw_stop_during_copy(self);
+        return;
+    }
+    if (sim_templates_chance(templates, (draw->traits & HUNT_THIN_SHARD) != 0 ? 60 : 10)) {
+        sim_draw_from(self, openings, "{source}", at_ms / 2, 0);
+    }
+    for (unsigned i = sim_templates_number(templates, "{1|2|3}"); i > 0; i--) {
+        unsigned lasts_ms = sim_draw_between_ms(draw, 10, 300);
+
+        sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
+        if (has_replicas && sim_templates_chance(templates, 60)) {
+            at_ms = draw_lag(self, at_ms);
+        }
+        g_array_set_size(self->moments, 0);
+        g_array_append_val(self->moments, at_ms);
+        sim_draw_operations(self, "{1|2|3|5}", at_ms, lasts_ms);
+        sim_draw_command(self, HUNT_DEPARTURE, "{{primary}|{member}}",
+                         sim_draw_near_moment_ms(self), lasts_ms, NULL);
+        at_ms = self->last_ms + lasts_ms + 1500 + 3 * draw->timeout_ms;
+    }
+    draw->settle_ms = self->last_ms + 2 * draw->timeout_ms;
+}
