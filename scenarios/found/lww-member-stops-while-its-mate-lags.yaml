@@ -19,9 +19,10 @@ cluster:
   shards: {a: n1 n2, b: n3, c: n4}
   settings: {node-timeout: 500ms, replication: lww}
 workload:
-  - log: clients 1 pinned to n2 rate 40/s keys unique only slots 0..99 mix set 1 value 20kB until 4s
+  - log: clients 1 pinned to n1 rate 40/s keys unique only slots 0..99 mix set 1 value 100kB until 4s
 timeline:
-  - 0s: bandwidth n2 -> n1 4Mbit
-  - 2s: stop n2 gracefully
+  - 0s: bandwidth n1 -> n2 1Mbit for 4s
+  - 2s: stop n1 gracefully
+  - 8s: forget n1 on n2
 finally:
   - no acknowledged write is lost

@@ -20,6 +20,7 @@ static const SimHuntRow lags[] = {
     {0},
 };
 
+#define SLOW_COPY "; bandwidth " LINK " {2|4|8}Mbit  for 4s"
 #define STOP "stop {node} gracefully  restart after {lasts}"
 
 static const SimHuntRow stops[] = {
@@ -28,7 +29,8 @@ static const SimHuntRow stops[] = {
 };
 
 static const SimHuntRow absences[] = {
-    {1, STOP "; bandwidth " LINK " {2|4|8}Mbit  for 4s", 0, 0, 0, NULL},
+    {1, STOP SLOW_COPY, 0, 0, 0, NULL},
+    {2, "cut {primary} <-> {node}  for {200|300|400}ms" SLOW_COPY, 0, 0, 0, NULL},
     {0},
 };
 
@@ -74,7 +76,7 @@ draw_stop_during_copy(Timeline *self)
     sim_draw_aim_at(draw, draw->leaver_shard);
     trigger =
         sim_templates_expand(&draw->templates, "when full sync begins to {leaver} {delay}");
-    sim_draw_from(self, absences, "{leaver}", FIRST_MS, sim_draw_between_ms(draw, 80, 200));
+    sim_draw_from(self, absences, "{leaver}", FIRST_MS, sim_draw_between_ms(draw, 40, 200));
     sim_draw_among(self, rows, "{primary}", FIRST_MS, sim_draw_between_ms(draw, 100, 600),
                    trigger);
     draw->settle_ms = FIRST_MS + 4000 + 10 * draw->timeout_ms;
