@@ -210,6 +210,16 @@ drop_cells(OrrNode *node, uint16_t slot, OrrEffects *out)
     }
 }
 
+/* A late frame of a source that is a cache may still bring an old key into an empty slot. */
+static bool
+cannot_get_stale_keys(const OrrNode *node, const OrrOpenSlot *open)
+{
+    const OrrMember *source = orr_move_primary(node, &open->peer);
+
+    return source != NULL && source->probe.keeps_data &&
+           orr_keyspace_count_slot(node->keyspace, open->slot) == 0;
+}
+
 /* A cache sends keys away without waiting for its disk or its replicas. After a restart or a
  * failover it may have them again, although clients have deleted them at the other shard. */
 void
@@ -225,9 +235,8 @@ orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out)
         } else if (open->has_stale_keys) {
             open->has_stale_keys = false;
             drop_cells(node, open->slot, out);
-        } else if (open->has_lost_lease &&
-                   orr_keyspace_count_slot(node->keyspace, open->slot) == 0) {
-            open->has_lost_lease = false; /* The slot has no keys that could be stale. */
+        } else if (open->has_lost_lease && cannot_get_stale_keys(node, open)) {
+            open->has_lost_lease = false;
         }
     }
 }

@@ -297,6 +297,10 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
     if (!imports && !orr_node_owns(node, slot)) {
         return ORR_MOVE_NOT_HERE;
     }
+    /* The host of a dead source may deliver a piece long after the slot has changed hands. */
+    if (!imports && peer->state == ORR_MEMBER_FAILED) {
+        return ORR_MOVE_LATER;
+    }
     /* Each further attempt of the rollback would empty the cache again. */
     if (open != NULL && limit != 0 && limit <= open->unfit_limit) {
         return ORR_MOVE_NO_ROOM;
