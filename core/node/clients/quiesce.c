@@ -15,7 +15,7 @@
 
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
 #define ERROR_LAST_COPY                                                                        \
-    "TRYAGAIN That would give up data that no remaining member of the shard has. Nothing "     \
+    "TRYAGAIN That could give up data that remaining members of the shard lack. Nothing "      \
     "has changed: try again later, or first forget the members that are gone for good"
 
 #define ERROR_UNANSWERED                                                                       \
@@ -51,7 +51,8 @@ handed_to_replica(OrrNode *node, const OrrMember *mate)
     return orr_node_leads(node) ? ORR_SHARING_UNDER_WAY : ORR_SHARING_IMPOSSIBLE;
 }
 
-/* The node waits for all members in reach, because some of them may be about to leave, too. */
+/* The node waits for all members in reach, because some of them may be about to leave, too.
+ * One replica with all writes is not enough if another, which lags, could win the election. */
 static OrrQuiescence
 pass_on_writes(OrrNode *node)
 {
@@ -60,6 +61,7 @@ pass_on_writes(OrrNode *node)
     bool has_holder = false;
     bool is_absent = false;
     bool lags = false;
+    bool may_elect_laggard = false;
 
     kind->ask_acks(node, node->out);
     if (kind->merges) {
@@ -74,12 +76,15 @@ pass_on_writes(OrrNode *node)
 
             has_holder |= can_store && sharing == ORR_SHARING_DONE;
             lags |= can_store && sharing == ORR_SHARING_UNDER_WAY;
+            may_elect_laggard |= can_store && sharing == ORR_SHARING_UNDER_WAY &&
+                                 kind->streams && mate->probe.has_followed;
             is_absent |= !can_store || (kind->merges ? sharing == ORR_SHARING_IMPOSSIBLE
                                                      : orr_departure_includes(node, mate));
         }
     }
     node->leaving.has_passed_on = kind->merges && has_holder && !lags;
-    if (!has_holder && (lags || is_absent) && !orr_node_may_lose_data(node)) {
+    if ((may_elect_laggard || (!has_holder && (lags || is_absent))) &&
+        !orr_node_may_lose_data(node)) {
         return ORR_QUIESCE_LAST_COPY;
     }
     return lags ? ORR_QUIESCE_UNDER_WAY : ORR_QUIESCE_DONE;
