@@ -17,6 +17,7 @@
 typedef struct Replicas {
     const OrrMember *ready; /* has everything; or NULL */
     size_t following;
+    OrrTime heard_ns; /* One of these was last heard then. */
 } Replicas;
 
 /* Only members of lww say so. Such a member would not stand. */
@@ -37,7 +38,7 @@ has_old_data(const OrrNode *node, const OrrMember *replica)
 static Replicas
 look_at_replicas(const OrrNode *node)
 {
-    Replicas result = {NULL, 0};
+    Replicas result = {};
     OrrReplicaView view;
 
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
@@ -49,6 +50,7 @@ look_at_replicas(const OrrNode *node)
             continue;
         }
         result.following++;
+        result.heard_ns = MAX(result.heard_ns, view.heard_ns);
         if (result.ready == NULL && !view.copying &&
             view.acked_offset >= node->context.offset && !is_stopping(node, member)) {
             result.ready = member;
@@ -208,11 +210,11 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
         orr_node_is_storing_copy(node)) {
         return true;
     }
-    if (!orr_node_has_slots_or_moved_keys(node) || primary == NULL) {
-        return false;
-    }
     if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {
         return true;
+    }
+    if (!orr_node_has_slots_or_moved_keys(node) || primary == NULL) {
+        return false;
     }
     if (!orr_node_is_primary(node)) {
         return (node->role.successor_unsettled || orr_node_is_needed_as_voter(node) ||
@@ -244,16 +246,26 @@ wait_from(OrrNode *node, OrrTime begin_ns)
     node->leaving.lag_until = MAX(node->leaving.lag_until, begin_ns + LEAVE_MAX);
 }
 
-/* The members that could keep the data are alive, but none of them has all writes yet. */
-static bool
-has_lagging_successors(const OrrNode *node)
+/* A node timeout may be too short for a member that lags. The wait for such a member thus ends
+ * a node timeout after its last sign of life, or after LEAVE_MAX. */
+static void
+wait_for_lagging_member(OrrNode *node)
 {
-    if (!orr_node_is_primary(node) || !node->era.kind->streams) {
-        return look_at_mates(node) == ORR_SHARING_UNDER_WAY;
-    }
-    Replicas replicas = look_at_replicas(node);
+    OrrTime heard_ns = node->now.mono_ns;
 
-    return replicas.following > 0 && replicas.ready == NULL;
+    if (orr_node_is_primary(node) && node->era.kind->streams) {
+        Replicas replicas = look_at_replicas(node);
+
+        if (replicas.following == 0 || replicas.ready != NULL) {
+            return;
+        }
+        heard_ns = replicas.heard_ns;
+    } else if (look_at_mates(node) != ORR_SHARING_UNDER_WAY) {
+        return;
+    }
+    OrrTime until = heard_ns + node->config.settings.node_timeout_ns;
+
+    node->leaving.until = MAX(node->leaving.until, MIN(until, node->leaving.lag_until));
 }
 
 OrrStatus
@@ -283,8 +295,7 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
 }
 
 /* The wait begins again after a full copy. At a replica it also does so after the last writes
- * of a paused primary, with a bid, and with the first victory. A node timeout may be too short
- * for a lagging member, so that member gets all of LEAVE_MAX. */
+ * of a paused primary, with a bid, and with the first victory. */
 static void
 extend_wait(OrrNode *node)
 {
@@ -299,11 +310,6 @@ extend_wait(OrrNode *node)
     } else if (node->leaving.is_replica && node->role.handover.bids_until > now_ns) {
         wait_from(node, node->role.handover.bids_until - node->context.lease_length.own_ns);
     }
-    if (has_lagging_successors(node)) {
-        OrrTime until = now_ns + node->config.settings.node_timeout_ns;
-
-        node->leaving.until = MAX(node->leaving.until, MIN(until, node->leaving.lag_until));
-    }
 }
 
 void
@@ -316,6 +322,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
         return;
     }
     extend_wait(node);
+    wait_for_lagging_member(node);
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
     tell_mates(node);
     if (!has_cause_to_stay(node, out) || now_ns >= node->leaving.until) {
