@@ -99,6 +99,7 @@ sim_draw_routine(Timeline *self)
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
     bool has_replicas = (draw->traits & HUNT_REPLICAS) != 0;
+    bool primary_leaves = has_replicas && sim_templates_chance(templates, 25);
     unsigned at_ms = FIRST_MS;
 
     if (has_replicas && draw->cluster->shard_count > 2 && sim_templates_chance(templates, 30)) {
@@ -112,10 +113,14 @@ sim_draw_routine(Timeline *self)
     if (sim_templates_chance(templates, (draw->traits & HUNT_THIN_SHARD) != 0 ? 60 : 10)) {
         sim_draw_from(self, openings, "{source}", at_ms / 2, 0);
     }
+    if (primary_leaves) {
+        sim_draw_from(self, failovers, "{leaver}", at_ms / 4, 0);
+    }
     for (unsigned i = sim_templates_number(templates, "{1|2|3}"); i > 0; i--) {
         unsigned lasts_ms = sim_draw_between_ms(draw, 10, 300);
+        unsigned shard = sim_templates_chance(templates, 50) ? draw->home : draw->away;
 
-        sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
+        sim_draw_aim_at(draw, primary_leaves ? draw->leaver_shard : shard);
         if (has_replicas && sim_templates_chance(templates, 60)) {
             at_ms = draw_lag(self, at_ms);
         }
