@@ -125,7 +125,8 @@ knows_newer_copy(const OrrContext *context, OrrTime now_ns, const OrrMember *can
                  const OrrVoteRequest *request)
 {
     const OrrShard *shard = candidate->shard;
-    const OrrMember *primary = orr_members_primary_of(context->members, shard);
+    /* A forgotten primary counts, too: its replicas wait for its lease to end. */
+    const OrrMember *primary = orr_members_find(context->members, &shard->primary);
     uint64_t useful = useful_offset(shard, request->data_epoch, request->offset);
     OrrTime silence = now_ns - MAX(primary == NULL ? 0 : primary->pulse_at, context->boot_ns);
 

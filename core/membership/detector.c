@@ -1,6 +1,7 @@
 /* detector.c - timers: whom a node probes, judges and asks, and when. */
 #include "membership/detector.h"
 
+#include "base/like.h"
 #include "membership/lease_length.h"
 #include "membership/members.h"
 
@@ -106,6 +107,24 @@ notice_own_absence(OrrDetector *detector, OrrTime now_ns)
     }
 }
 
+/* Replicas rank themselves by their offsets. Those that they know may be a heartbeat old, while
+ * the election after the death of a process begins within `process-grace`. */
+static void
+exchange_offsets(OrrDetector *detector, OrrTime now_ns, const OrrMember *dead, OrrEffects *out)
+{
+    const OrrMember *self = detector->context->members->self;
+
+    if (dead->shard != self->shard || !orr_member_is_primary(dead) ||
+        orr_imitates(detector->context->settings)) {
+        return;
+    }
+    for (OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate != dead && orr_member_answers(mate)) {
+            orr_detector_probe(detector, now_ns, mate, out);
+        }
+    }
+}
+
 void
 orr_detector_on_link(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrLinkState state,
                      OrrEffects *out)
@@ -150,6 +169,7 @@ orr_detector_on_link(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
         probe->probe_again = now_ns + detector->context->settings->process_grace_ns;
         detector->quick_at = MIN(detector->quick_at, probe->probe_again);
         orr_verdict_doubt(detector, now_ns, peer, out);
+        exchange_offsets(detector, now_ns, peer, out);
     }
     orr_verdict_judge(detector, now_ns, peer, out);
 }

@@ -85,7 +85,7 @@ would_voters_refuse(const OrrNode *node, const OrrMember *candidate, const OrrMa
 {
     const OrrMembers *members = node->context.members;
     const OrrShard *shard = candidate->shard;
-    const OrrMember *primary = orr_members_primary_of(members, shard);
+    const OrrMember *primary = orr_members_find(members, &shard->primary);
     OrrTime heard_ns = MAX(primary != NULL ? primary->pulse_at : 0, node->context.boot_ns);
     uint64_t offset =
         bid->data_epoch >= shard->since ? bid->offset : MIN(bid->offset, shard->start_offset);
