@@ -31,6 +31,9 @@ void orr_replication_watch(OrrReplication *self, OrrRecordFunc before_apply);
  * no table of open slots then, and could be elected later with keys that it takes for strays.
  */
 void orr_replication_detach(OrrReplication *self, const OrrId *member);
+/* The primary takes no more writes until then. So it sends a full copy also to a replica that
+ * would rather wait, because earlier copies could not keep up with the writes. */
+void orr_replication_begin_leave(OrrReplication *self, OrrTime until);
 /* The replica cannot say how old its data is until it has caught up with its primary again. */
 void orr_replication_forget_age(OrrReplication *self);
 /* If this replica waits for the answer to its SYNC_REQUEST, it repeats the request soon. */

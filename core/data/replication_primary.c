@@ -366,6 +366,12 @@ note_sync(OrrReplication *self, OrrNow now, const OrrId *id)
 }
 
 void
+orr_replication_begin_leave(OrrReplication *self, OrrTime until)
+{
+    self->leaves_until = MAX(self->leaves_until, until);
+}
+
+void
 orr_primary_on_request(OrrReplication *self, OrrNow now, const OrrAddress *from,
                        const OrrMessage *message, OrrEffects *out)
 {
@@ -392,7 +398,8 @@ orr_primary_on_request(OrrReplication *self, OrrNow now, const OrrAddress *from,
         send_refusal(self, from, ORR_SYNC_BUSY, out);
         return;
     }
-    answer(self, replica, &asker, message->sync.count == PARTIAL_ONLY, out);
+    answer(self, replica, &asker,
+           message->sync.count == PARTIAL_ONLY && now.mono_ns >= self->leaves_until, out);
     note_sync(self, now, &message->sender);
 }
 

@@ -100,6 +100,7 @@ struct OrrReplication {
     size_t chunk_used;
     size_t chunk_room;
     OrrSyncHistory syncs;
+    OrrTime leaves_until;   /* See orr_replication_begin_leave(). */
     OrrId replaced;         /* the previous primary, until it asks for data; or none */
     bool took_over_blindly; /* The node did not know the age of its data when it replaced that
                                one. */

@@ -611,6 +611,16 @@ orr_lww_compare_step(OrrLww *self)
 }
 
 void
+orr_lww_end_comparison(OrrLww *lww, OrrNow now, const OrrId *member)
+{
+    if (lww->compare.stage != COMPARE_NONE && orr_id_equal(&lww->compare.sync.peer, member)) {
+        lww->now = now;
+        orr_lww_give_up(lww);
+        lww->beat_at = now.mono_ns; /* That step chooses the next comparison. */
+    }
+}
+
+void
 orr_lww_compare_now(OrrLww *lww, OrrNow now)
 {
     lww->now = now;

@@ -298,6 +298,7 @@ orr_lww_set_members(OrrLww *lww, OrrNow now, const OrrId *members, size_t count)
     lww->now = now;
     for (guint i = lww->peers->len; i-- > 0;) {
         if (!is_listed(&lww_peer_at(lww, i)->id, members, count)) {
+            orr_lww_end_comparison(lww, now, &lww_peer_at(lww, i)->id);
             g_ptr_array_remove_index(lww->peers, i);
             lww->dropped.has_removed_peer = true;
             /* The next heartbeat stores which of its writes were seen. Nobody repeats them. */

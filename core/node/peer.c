@@ -383,5 +383,8 @@ orr_node_on_link(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         if (event->link.state == ORR_LINK_REFUSED) {
             node->coordinator->notice(node, ORR_NOTICE_REFUSED, out);
         }
+        if (event->link.state == ORR_LINK_REFUSED && node->era.kind->on_refusal != NULL) {
+            node->era.kind->on_refusal(node, &peer->id);
+        }
     }
 }

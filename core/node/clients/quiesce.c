@@ -32,8 +32,9 @@ send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move)
 
 /* The node that leaves */
 
-/* A replica that has not asked for data yet will do so, unless this node is fenced. One that
- * has not answered during the pause may have lost its data since it acknowledged them. */
+/* A replica that has not asked for data yet will do so, unless this node is fenced for long.
+ * One that has not answered during the pause may have lost its data since it acknowledged them.
+ */
 static OrrSharing
 handed_to_replica(OrrNode *node, const OrrMember *mate)
 {
@@ -48,7 +49,9 @@ handed_to_replica(OrrNode *node, const OrrMember *mate)
                        : stays;
         }
     }
-    return orr_node_leads(node) ? ORR_SHARING_UNDER_WAY : ORR_SHARING_IMPOSSIBLE;
+    return orr_node_leads(node) || orr_fence_is_short(node->role.fence)
+               ? ORR_SHARING_UNDER_WAY
+               : ORR_SHARING_IMPOSSIBLE;
 }
 
 /* The node waits for all members in reach, because some of them may be about to leave, too.
@@ -64,9 +67,7 @@ pass_on_writes(OrrNode *node)
     bool may_elect_laggard = false;
 
     kind->ask_acks(node, node->out);
-    if (kind->merges) {
-        kind->begin_leave(node, node->leaving.quiesced_until);
-    }
+    kind->begin_leave(node, node->leaving.quiesced_until);
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (orr_copies_is_copy(node, mate)) {
             OrrSharing sharing =
@@ -77,7 +78,8 @@ pass_on_writes(OrrNode *node)
             has_holder |= can_store && sharing == ORR_SHARING_DONE;
             lags |= can_store && sharing == ORR_SHARING_UNDER_WAY;
             may_elect_laggard |= can_store && sharing == ORR_SHARING_UNDER_WAY &&
-                                 kind->streams && mate->probe.has_followed;
+                                 kind->streams && mate->probe.has_followed &&
+                                 !mate->no_failover;
             is_absent |= !can_store || (kind->merges ? sharing == ORR_SHARING_IMPOSSIBLE
                                                      : orr_departure_includes(node, mate));
         }

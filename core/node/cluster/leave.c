@@ -44,13 +44,16 @@ look_at_replicas(const OrrNode *node)
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
         const OrrMember *member = orr_members_find(node->context.members, &view.id);
 
-        if (member == NULL || (view.copying && !has_old_data(node, member)) ||
+        if (member == NULL || member->shard != orr_node_self(node)->shard ||
+            (view.copying && !has_old_data(node, member)) ||
             member->state != ORR_MEMBER_ALIVE || member->probe.refused_since != 0 ||
             member->probe.disk_failed) {
             continue;
         }
         result.following++;
-        result.heard_ns = MAX(result.heard_ns, view.heard_ns);
+        if (orr_member_answers(member)) { /* Otherwise it may not get the stream. */
+            result.heard_ns = MAX(result.heard_ns, view.heard_ns);
+        }
         if (result.ready == NULL && !view.copying &&
             view.acked_offset >= node->context.offset && !is_stopping(node, member)) {
             result.ready = member;
@@ -110,15 +113,6 @@ look_at_mates(const OrrNode *node)
         result = result == ORR_SHARING_UNDER_WAY ? result : sharing;
     }
     return result;
-}
-
-/* The node calls this at each look, because the shard may change to lww while it leaves. */
-static void
-tell_mates(OrrNode *node)
-{
-    if (node->era.kind->begin_leave != NULL) {
-        node->era.kind->begin_leave(node, ORR_NEVER);
-    }
 }
 
 static bool
@@ -229,12 +223,17 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
 static void
 warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
 {
+    const OrrShard *shard = orr_node_self(node)->shard;
     bool replica_lags = node->era.kind->streams && orr_node_is_primary(node) &&
                         !node->role.forgotten && orr_node_has_slots_or_moved_keys(node) &&
                         orr_copies_least_offset(node) < node->context.offset;
+    bool is_last_copy = node->era.kind->streams && !node->role.forgotten &&
+                        shard->slot_count > 0 &&
+                        orr_members_primary_of(node->context.members, shard) == NULL &&
+                        orr_copies_may_be_last(node, 0);
 
-    if (replica_lags || look_at_mates(node) != ORR_SHARING_DONE) {
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_STOPS_UNCONFIRMED, out);
+    if (replica_lags || is_last_copy || look_at_mates(node) != ORR_SHARING_DONE) {
+        orr_node_warn(node, ORR_NOTE_STOPS_UNCONFIRMED, out);
     }
 }
 
@@ -247,19 +246,23 @@ wait_from(OrrNode *node, OrrTime begin_ns)
 }
 
 /* A node timeout may be too short for a member that lags. The wait for such a member thus ends
- * a node timeout after its last sign of life, or after LEAVE_MAX. */
+ * a node timeout after its last sign of life, or after LEAVE_MAX. A cache does not wait so
+ * long. */
 static void
 wait_for_lagging_member(OrrNode *node)
 {
     OrrTime heard_ns = node->now.mono_ns;
 
+    if (orr_node_may_lose_data(node)) {
+        return;
+    }
     if (orr_node_is_primary(node) && node->era.kind->streams) {
         Replicas replicas = look_at_replicas(node);
 
-        if (replicas.following == 0 || replicas.ready != NULL) {
+        if (replicas.ready != NULL) {
             return;
         }
-        heard_ns = replicas.heard_ns;
+        heard_ns = awaits_replica(node) ? heard_ns : replicas.heard_ns;
     } else if (look_at_mates(node) != ORR_SHARING_UNDER_WAY) {
         return;
     }
@@ -281,7 +284,7 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
     if (node->life != ORR_LIFE_UP || node->leaving.until != 0) {
         return ORR_REFUSED;
     }
-    tell_mates(node);
+    node->era.kind->begin_leave(node, ORR_NEVER);
     if (!has_cause_to_stay(node, out)) {
         warn_of_unconfirmed_writes(node, out);
         return ORR_REFUSED;
@@ -324,7 +327,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     extend_wait(node);
     wait_for_lagging_member(node);
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
-    tell_mates(node);
+    node->era.kind->begin_leave(node, ORR_NEVER); /* The kind may have changed meanwhile. */
     if (!has_cause_to_stay(node, out) || now_ns >= node->leaving.until) {
         node->leaving.until = 0;
         warn_of_unconfirmed_writes(node, out);

@@ -95,14 +95,16 @@ typedef struct OrrEraKind {
     void (*ask_acks)(OrrNode *node, OrrEffects *out);
     /* The number of copies that were heard within the node timeout. */
     uint32_t (*good_copies)(const OrrNode *node);
-    /* The node begins to leave, and stays if it is still there at `until`. This and `handed_to`
-     * are NULL if only a primary writes. */
+    /* The node begins to leave, and stays if it is still there at `until`. */
     void (*begin_leave)(OrrNode *node, OrrTime until);
+    /* The host of that member refuses connections. It is NULL unless the kind merges. */
+    void (*on_refusal)(OrrNode *node, const OrrId *member);
     /* The member takes no writes until then, and afterwards, or after a restart, only when its
      * shard has confirmed it. Returns true when that is on the disk. It is NULL unless the kind
      * merges. */
     bool (*stop_writes)(OrrNode *node, OrrTime until);
-    /* Tells whether that member has confirmed all writes that the node must pass on. */
+    /* Tells whether that member has confirmed all writes that the node must pass on. It is NULL
+     * if only a primary writes. */
     OrrSharing (*handed_to)(const OrrNode *node, const OrrId *member);
     /* True if no member has keys of those slots in the range that are another shard's. Only
      * answers after `since_ns` count, and the call asks for them. It is NULL unless the kind

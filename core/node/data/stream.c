@@ -66,6 +66,12 @@ ask_acks(OrrNode *node, OrrEffects *out)
     orr_replication_ask_acks(node->replication, node->now, out);
 }
 
+static void
+begin_leave(OrrNode *node, OrrTime until)
+{
+    orr_replication_begin_leave(node->replication, until);
+}
+
 static uint32_t
 good_copies(const OrrNode *node)
 {
@@ -161,6 +167,7 @@ const OrrEraKind orr_era_stream = {
     .holders = holders,
     .ask_acks = ask_acks,
     .good_copies = good_copies,
+    .begin_leave = begin_leave,
     .summarize = summarize,
     .list_missing = list_missing,
     .snapshot = snapshot,

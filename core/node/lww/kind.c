@@ -107,6 +107,12 @@ good_copies(const OrrNode *node)
 }
 
 static void
+on_refusal(OrrNode *node, const OrrId *member)
+{
+    orr_lww_end_comparison(node->lww.machine, orr_node_lww_now(node), member);
+}
+
+static void
 begin_leave(OrrNode *node, OrrTime until)
 {
     orr_lww_begin_leave(node->lww.machine, orr_node_lww_now(node), until);
@@ -367,6 +373,7 @@ const OrrEraKind orr_era_lww = {
     .ask_acks = ask_acks,
     .good_copies = good_copies,
     .begin_leave = begin_leave,
+    .on_refusal = on_refusal,
     .stop_writes = orr_era_stop_writes,
     .handed_to = handed_to,
     .has_no_strays = has_no_strays,
