@@ -26,7 +26,7 @@ static const SimHuntRow drains[] = {
 };
 
 static const SimHuntRow removals[] = {
-    {6, "leave {node}", HUNT_MANY_VOTERS, 0, HUNT_REMOVED, "stop forgotten nodes" FORCE},
+    {6, "leave {node}", HUNT_MANY_VOTERS, 0, HUNT_REMOVED, "leave forgotten nodes" FORCE},
     {3, FORGET, 0, 0, HUNT_REMOVED | HUNT_READMITS, MEET FORCE},
     {3, RESET, HUNT_MANY_VOTERS, HUNT_FORCED, RESETS, ADD_AGAIN},
     /* If FORGET is refused for want of a majority, RESET takes that majority away for good. */

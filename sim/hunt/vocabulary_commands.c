@@ -490,7 +490,7 @@ static const SimHuntRow departures[] = {
 /* Each member of a shard gets one of these. A FORGET that comes last gives up the data. */
 static const SimHuntRow joint_departures[] = {
     {1, "forget {node} on random 1 of {nodes} except {leavers} {leaver-mate}", 0, 0,
-     HUNT_REMOVED | HUNT_FORCED, "stop forgotten nodes" FORCE_ORPHAN ADOPT},
+     HUNT_REMOVED | HUNT_FORCED, "leave forgotten nodes" FORCE_ORPHAN ADOPT},
     {1, "admin {node} CLUSTER REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD,
      NULL},
     {0},
