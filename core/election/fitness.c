@@ -128,7 +128,8 @@ knows_newer_copy(const OrrContext *context, OrrTime now_ns, const OrrMember *can
     /* A forgotten primary counts, too: its replicas wait for its lease to end. */
     const OrrMember *primary = orr_members_find(context->members, &shard->primary);
     uint64_t useful = useful_offset(shard, request->data_epoch, request->offset);
-    OrrTime silence = now_ns - MAX(primary == NULL ? 0 : primary->pulse_at, context->boot_ns);
+    OrrTime last_word = primary != NULL && primary->shard == shard ? primary->pulse_at : 0;
+    OrrTime silence = now_ns - MAX(last_word, context->boot_ns);
 
     if (ORR_PLANTED(context->settings, OLDER_DATA_WIN)) {
         return false;

@@ -66,7 +66,7 @@ orr_epoch_vote_rank(const OrrContext *context)
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (mate != self && mate->state == ORR_MEMBER_ALIVE && !orr_member_is_primary(mate) &&
-            mate->role != ORR_ROLE_WITNESS && orr_member_answers(mate) &&
+            mate->role != ORR_ROLE_WITNESS && !mate->no_failover && orr_member_answers(mate) &&
             (mate->offset > context->offset ||
              (mate->offset == context->offset && orr_id_compare(&mate->id, &self->id) < 0))) {
             rank++;

@@ -86,7 +86,8 @@ would_voters_refuse(const OrrNode *node, const OrrMember *candidate, const OrrMa
     const OrrMembers *members = node->context.members;
     const OrrShard *shard = candidate->shard;
     const OrrMember *primary = orr_members_find(members, &shard->primary);
-    OrrTime heard_ns = MAX(primary != NULL ? primary->pulse_at : 0, node->context.boot_ns);
+    OrrTime heard_ns = MAX(primary != NULL && primary->shard == shard ? primary->pulse_at : 0,
+                           node->context.boot_ns);
     uint64_t offset =
         bid->data_epoch >= shard->since ? bid->offset : MIN(bid->offset, shard->start_offset);
     uint32_t refusing = 0;
@@ -235,7 +236,7 @@ rank_of(const OrrNode *node)
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         rank += mate != self && mate->state == ORR_MEMBER_ALIVE &&
                 !orr_member_is_primary(mate) && mate->role != ORR_ROLE_WITNESS &&
-                orr_member_answers(mate) &&
+                !mate->no_failover && orr_member_answers(mate) &&
                 (mate->offset > offset ||
                  (mate->offset == offset && orr_id_compare(&mate->id, &self->id) < 0));
     }
