@@ -221,7 +221,30 @@ test_a_voter_stays_until_a_forget_is_settled(void)
     }
 }
 
+/* Node 8 misses a write, and the primary is forgotten. Only node 5 can keep that write. */
+static void
+test_the_last_copy_warns_in_a_shard_without_a_primary(void)
+{
+    for (size_t leaver = 5; leaver <= 8; leaver += 3) {
+        Box *box = cluster_with(orr_settings_default());
+        char line[64] = "CLUSTER FORGET ";
+
+        box_cut(box, OWNER, 8, true);
+        T_STR_EQ(box_command(box, OWNER, "SET x last"), "+OK\r\n");
+        box_run(box, 5 * ORR_NS_PER_S);
+        orr_id_format(&box->nodes[OWNER].config.id, line + strlen(line));
+        T_STR_EQ(box_ask(box, 0, line), "+OK\r\n");
+        box_run(box, ORR_NS_PER_S / 10);
+
+        T_EQ(leave(box, leaver), ORR_REFUSED);
+
+        T_EQ(box_trace_count(box, "stops with writes"), leaver == 5 ? 1 : 0);
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_the_last_copy_warns_in_a_shard_without_a_primary),
     TEST(test_a_voter_stays_until_a_forget_is_settled),
     TEST(test_a_drained_primary_can_stop_at_once),
     TEST(test_a_replica_with_a_full_disk_is_passed_over),
