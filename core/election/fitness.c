@@ -79,10 +79,8 @@ is_of_earlier_era(const OrrMember *primary, const OrrMember *candidate,
            request->offset < primary->offset;
 }
 
-/* How far data go in the shard's present history: what a node wrote or copied before the
- * present owner's time, and beyond its beginning, belongs to no history that goes on. */
-static uint64_t
-useful_offset(const OrrShard *shard, uint64_t data_epoch, uint64_t offset)
+uint64_t
+orr_useful_offset(const OrrShard *shard, uint64_t data_epoch, uint64_t offset)
 {
     return data_epoch >= shard->since ? offset : MIN(offset, shard->start_offset);
 }
@@ -95,7 +93,7 @@ has_more_itself(const OrrContext *context, const OrrShard *shard, uint64_t usefu
 
     return me->shard == shard && !orr_member_is_primary(me) && me->role != ORR_ROLE_WITNESS &&
            context->settings->failover && orr_fitness_of_self(context) == ORR_STANDING_YES &&
-           useful_offset(shard, context->data_epoch, context->offset) > useful;
+           orr_useful_offset(shard, context->data_epoch, context->offset) > useful;
 }
 
 /* Another replica went further when it was heard last, and its process may live. */
@@ -116,6 +114,16 @@ fuller_replica(const OrrContext *context, const OrrMember *candidate, uint64_t u
     return NULL;
 }
 
+/* A forgotten primary counts, too: its replicas wait for its lease to end. */
+OrrTime
+orr_primary_silence_ns(const OrrContext *context, OrrTime now_ns, const OrrShard *shard)
+{
+    const OrrMember *primary = orr_members_find(context->members, &shard->primary);
+    OrrTime last_word = primary != NULL && primary->shard == shard ? primary->pulse_at : 0;
+
+    return now_ns - MAX(last_word, context->boot_ns);
+}
+
 /* The shard goes to the newest copy that this voter knows of, as long as there is hope for it:
  * for its own copy as long as data may be old (settings.replica_validity_ns), and for that of
  * another replica, which may be cut off or gone, twice the node timeout. Both are counted from
@@ -125,11 +133,8 @@ knows_newer_copy(const OrrContext *context, OrrTime now_ns, const OrrMember *can
                  const OrrVoteRequest *request)
 {
     const OrrShard *shard = candidate->shard;
-    /* A forgotten primary counts, too: its replicas wait for its lease to end. */
-    const OrrMember *primary = orr_members_find(context->members, &shard->primary);
-    uint64_t useful = useful_offset(shard, request->data_epoch, request->offset);
-    OrrTime last_word = primary != NULL && primary->shard == shard ? primary->pulse_at : 0;
-    OrrTime silence = now_ns - MAX(last_word, context->boot_ns);
+    uint64_t useful = orr_useful_offset(shard, request->data_epoch, request->offset);
+    OrrTime silence = orr_primary_silence_ns(context, now_ns, shard);
 
     if (ORR_PLANTED(context->settings, OLDER_DATA_WIN)) {
         return false;
@@ -157,7 +162,7 @@ would_empty_shard(const OrrContext *context, const OrrMember *candidate,
     }
     return (fuller != NULL && orr_member_answers(fuller)) ||
            (me->shard == candidate->shard && !orr_member_is_primary(me) && !me->no_failover &&
-            useful_offset(me->shard, context->data_epoch, context->offset) > 0);
+            orr_useful_offset(me->shard, context->data_epoch, context->offset) > 0);
 }
 
 OrrVoteVerdict
@@ -176,7 +181,7 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
         return ORR_VOTE_DENIED_DATA_OLDER;
     }
     if (is_too_old(context->members, candidate,
-                   useful_offset(candidate->shard, request->data_epoch, request->offset))) {
+                   orr_useful_offset(candidate->shard, request->data_epoch, request->offset))) {
         return ORR_VOTE_DENIED_DATA_OLDER;
     }
     if (knows_newer_copy(context, now_ns, candidate, request) ||
@@ -184,6 +189,25 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
         return ORR_VOTE_DENIED_COPY_OLDER;
     }
     return ORR_VOTE_GRANTED;
+}
+
+/* Replicas that do not answer will not stand. If some nodes counted them and others did not,
+ * two would come first. */
+uint32_t
+orr_replica_rank(const OrrContext *context)
+{
+    const OrrMember *self = context->members->self;
+    uint32_t rank = 0;
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->state == ORR_MEMBER_ALIVE && !orr_member_is_primary(mate) &&
+            mate->role != ORR_ROLE_WITNESS && !mate->no_failover && orr_member_answers(mate) &&
+            (mate->offset > context->offset ||
+             (mate->offset == context->offset && orr_id_compare(&mate->id, &self->id) < 0))) {
+            rank++;
+        }
+    }
+    return rank;
 }
 
 const OrrMember *

@@ -11,6 +11,15 @@ OrrStanding orr_fitness_of_self(const OrrContext *context);
 OrrVoteVerdict orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns,
                                         const OrrMember *candidate,
                                         const OrrVoteRequest *request);
+/* Returns the number of answering replicas that have newer data than this one, as their last
+ * probes said, or the same data and a smaller id. */
+uint32_t orr_replica_rank(const OrrContext *context);
+/* Returns the time since this node has heard the primary of that shard, or since it started. */
+OrrTime orr_primary_silence_ns(const OrrContext *context, OrrTime now_ns,
+                               const OrrShard *shard);
+/* Returns how far data go in the shard's present history. What a node wrote or copied before
+ * the present owner's time, and beyond its beginning, belongs to no history that goes on. */
+uint64_t orr_useful_offset(const OrrShard *shard, uint64_t data_epoch, uint64_t offset);
 /* Returns this node's primary if its setting `voters` differs, or NULL. This node's voters have
  * not granted that primary's lease, so they can replace it only with its consent. */
 const OrrMember *orr_primary_with_other_voters(const OrrContext *context);

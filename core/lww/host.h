@@ -98,8 +98,8 @@ void orr_lww_begin_leave(OrrLww *lww, OrrNow now, OrrTime until);
 /* True if `member` has all operations of third members that this one had at that moment. */
 bool orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member);
 bool orr_lww_is_leaving(const OrrLww *lww, const OrrId *member);
-/* The process of that member has ended. A comparison with it ends, so that one with another
- * member can begin. */
+/* Ends the comparison with a member that is removed or whose process has ended, so that one
+ * with another member can begin. */
 void orr_lww_end_comparison(OrrLww *lww, OrrNow now, const OrrId *member);
 
 /* Heartbeats say whether the member's disk has failed. If an acknowledgement promises that

@@ -66,7 +66,7 @@ wait_for_turn(EpochVote *self, OrrTime now_ns)
     OrrTime jitter = 0;
     uint32_t shard_rank = orr_epoch_vote_shard_rank(context);
 
-    self->rank = orr_epoch_vote_rank(context);
+    self->rank = orr_replica_rank(context);
     if (self->rank > 0 || shard_rank > 0) {
         jitter = orr_rng_between(&context->rng, 0, SHARD_DELAY / 2);
     }

@@ -100,7 +100,6 @@ void orr_epoch_vote_check_invariants(const EpochVote *self);
 /* epoch_vote_rank.c */
 
 OrrStanding orr_epoch_vote_standing(const EpochVote *self);
-uint32_t orr_epoch_vote_rank(const OrrContext *context);
 uint32_t orr_epoch_vote_shard_rank(const OrrContext *context);
 
 #endif

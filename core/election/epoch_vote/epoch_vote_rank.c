@@ -56,25 +56,6 @@ orr_election_wait_reason(const OrrElection *election)
                                  : "other candidates ask first";
 }
 
-/* How many replicas of the shard have newer data, as their last probes said. Those that do not
- * answer will not stand: if some count them and others do not, two come first. */
-uint32_t
-orr_epoch_vote_rank(const OrrContext *context)
-{
-    const OrrMember *self = context->members->self;
-    uint32_t rank = 0;
-
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->state == ORR_MEMBER_ALIVE && !orr_member_is_primary(mate) &&
-            mate->role != ORR_ROLE_WITNESS && !mate->no_failover && orr_member_answers(mate) &&
-            (mate->offset > context->offset ||
-             (mate->offset == context->offset && orr_id_compare(&mate->id, &self->id) < 0))) {
-            rank++;
-        }
-    }
-    return rank;
-}
-
 /* How many other shards that wait for a new primary have a smaller id: they ask first, so that
  * candidates do not take each other's epochs. */
 uint32_t

@@ -85,14 +85,11 @@ would_voters_refuse(const OrrNode *node, const OrrMember *candidate, const OrrMa
 {
     const OrrMembers *members = node->context.members;
     const OrrShard *shard = candidate->shard;
-    const OrrMember *primary = orr_members_find(members, &shard->primary);
-    OrrTime heard_ns = MAX(primary != NULL && primary->shard == shard ? primary->pulse_at : 0,
-                           node->context.boot_ns);
-    uint64_t offset =
-        bid->data_epoch >= shard->since ? bid->offset : MIN(bid->offset, shard->start_offset);
+    OrrTime silence_ns = orr_primary_silence_ns(&node->context, node->now.mono_ns, shard);
+    uint64_t offset = orr_useful_offset(shard, bid->data_epoch, bid->offset);
     uint32_t refusing = 0;
 
-    if (node->now.mono_ns - heard_ns >= orr_replica_validity_ns(&node->config.settings) ||
+    if (silence_ns >= orr_replica_validity_ns(&node->config.settings) ||
         ORR_PLANTED(&node->config.settings, OLDER_DATA_WIN)) {
         return false;
     }
@@ -225,24 +222,6 @@ judge_standing(const OrrNode *node)
                                                                    : standing;
 }
 
-/* The number of answering replicas that have newer data, or the same and a smaller id. */
-static uint32_t
-rank_of(const OrrNode *node)
-{
-    const OrrMember *self = orr_node_self(node);
-    uint64_t offset = node->context.offset;
-    uint32_t rank = 0;
-
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        rank += mate != self && mate->state == ORR_MEMBER_ALIVE &&
-                !orr_member_is_primary(mate) && mate->role != ORR_ROLE_WITNESS &&
-                !mate->no_failover && orr_member_answers(mate) &&
-                (mate->offset > offset ||
-                 (mate->offset == offset && orr_id_compare(&mate->id, &self->id) < 0));
-    }
-    return rank;
-}
-
 OrrLogRequest *
 orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out)
 {
@@ -256,7 +235,7 @@ orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out)
     node->context.elections++;
     trace.epoch = node->context.current_epoch + 1;
     trace.value = node->context.offset;
-    trace.count = rank_of(node);
+    trace.count = orr_replica_rank(&node->context);
     orr_context_trace(&node->context, out, &trace);
     return request;
 }
@@ -303,8 +282,9 @@ orr_failover_judge(OrrNode *node, OrrEffects *out)
             orr_log_request_end(node, bid, ORR_ERROR_MAP_REFUSED);
         }
     } else if (self->stand_at == ORR_NEVER) {
-        self->stand_at = MAX(now_ns + rank_of(node) * node->config.settings.rank_delay_ns,
-                             self->news_at + orr_refutation_ns(&node->context));
+        self->stand_at =
+            MAX(now_ns + orr_replica_rank(&node->context) * node->config.settings.rank_delay_ns,
+                self->news_at + orr_refutation_ns(&node->context));
     }
 }
 
