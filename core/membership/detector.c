@@ -107,18 +107,20 @@ notice_own_absence(OrrDetector *detector, OrrTime now_ns)
     }
 }
 
-/* Replicas rank themselves by their offsets. Those that they know may be a heartbeat old, while
- * the election after the death of a process begins within `process-grace`. */
+/* Replicas rank themselves by their offsets, and voters compare them. Those that they know may
+ * be a heartbeat old, while the election after the death of a process begins within
+ * `process-grace`. */
 static void
 exchange_offsets(OrrDetector *detector, OrrTime now_ns, const OrrMember *dead, OrrEffects *out)
 {
     const OrrMember *self = detector->context->members->self;
 
-    if (dead->shard != self->shard || !orr_member_is_primary(dead) ||
-        orr_imitates(detector->context->settings)) {
+    if ((dead->shard != self->shard &&
+         !orr_members_is_voter(detector->context->members, self)) ||
+        !orr_member_is_primary(dead) || orr_imitates(detector->context->settings)) {
         return;
     }
-    for (OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+    for (OrrMember *mate = dead->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (mate != self && mate != dead && orr_member_answers(mate)) {
             orr_detector_probe(detector, now_ns, mate, out);
         }
