@@ -119,7 +119,8 @@ OrrTime
 orr_primary_silence_ns(const OrrContext *context, OrrTime now_ns, const OrrShard *shard)
 {
     const OrrMember *primary = orr_members_find(context->members, &shard->primary);
-    OrrTime last_word = primary != NULL && primary->shard == shard ? primary->pulse_at : 0;
+    OrrTime last_word = primary != NULL && primary->shard == shard ? primary->pulse_at
+                                                                   : shard->primary_heard_at;
 
     return now_ns - MAX(last_word, context->boot_ns);
 }

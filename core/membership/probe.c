@@ -495,6 +495,9 @@ orr_detector_on_pulse(OrrDetector *detector, OrrTime now_ns, const OrrAddress *f
     note_own_staleness(detector->context, now_ns, pulse);
     peer->shard_epoch = pulse->shard_epoch;
     peer->pulse_at = now_ns;
+    if (orr_id_equal(&peer->shard->primary, &peer->id)) {
+        peer->shard->primary_heard_at = now_ns;
+    }
     orr_members_set_face(peer, pulse->hostname, pulse->tls_port,
                          (pulse->flags & ORR_PULSE_NO_FAILOVER) != 0);
     note_what_it_knows(detector, now_ns, peer, message);

@@ -80,6 +80,7 @@ typedef struct OrrShard {
     uint64_t stale_bound_in;     /* The primary last confirmed that in this incarnation. */
     bool primary_lacks_required; /* The primary has reported less since then. */
     bool has_restarted;          /* This process has seen a member change its incarnation. */
+    OrrTime primary_heard_at;    /* Its primary was last heard as its member then. */
 } OrrShard;
 
 /* The detector's data about a member: see detector.h. Times are monotonic. */
