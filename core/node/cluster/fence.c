@@ -150,6 +150,28 @@ fuller_mate(const OrrNode *node)
     return fullest;
 }
 
+/* The consent of a primary replaces the voters' comparison of the replicas. So a restarted
+ * primary waits as long as they would. */
+bool
+orr_node_expects_fuller_asker(const OrrNode *node, const OrrMember *asker)
+{
+    uint64_t offset = MAX(asker->offset, node->role.behind_offset);
+
+    if (orr_node_may_lose_data(node) || node->now.mono_ns - node->context.boot_ns >=
+                                            2 * node->config.settings.node_timeout_ns) {
+        return false;
+    }
+    for (const OrrMember *mate = asker->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != asker && orr_copies_can_store(node, mate) &&
+            (mate->pulse_at == 0
+                 ? mate->state == ORR_MEMBER_ALIVE && !orr_member_is_overdue(node, mate)
+                 : has_more_data(node, mate) && mate->offset > offset)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The node has never served with this disk, so a seed may have replaced it. */
 static bool
 may_be_replaced(const OrrNode *node)

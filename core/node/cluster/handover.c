@@ -227,7 +227,11 @@ offer_to_fuller_replica(OrrNode *node, OrrEffects *out)
 
     node->role.handover.until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
     if (orr_node_waits_for_copy(node, replica)) {
-        orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replica, out);
+        if (orr_node_expects_fuller_asker(node, replica)) {
+            node->role.handover.until = node->now.mono_ns + HANDOVER_AGAIN;
+        } else {
+            orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replica, out);
+        }
         return;
     }
     node->role.behind = false;

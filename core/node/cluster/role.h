@@ -130,6 +130,9 @@ bool orr_node_refuses_replica(const OrrNode *node, const OrrId *replica);
 bool orr_node_lacks_old_data(const OrrNode *node);
 /* True while this primary must leave the shard to that replica, which has newer data. */
 bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
+/* True while a replica in reach may have more data than `asker`, and has yet to ask for data.
+ */
+bool orr_node_expects_fuller_asker(const OrrNode *node, const OrrMember *asker);
 /* Returns the replica to which this one leaves the offer of an empty primary, or NULL. */
 const OrrMember *orr_node_defers_to(const OrrNode *node);
 /* True for an empty replica whose shard has had data, while another replica may have them. It
