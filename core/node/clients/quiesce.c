@@ -175,14 +175,22 @@ ignores_question(const OrrNode *node, const OrrClient *client, const OrrMember *
            !orr_member_is_overdue(node, member) && !orr_node_may_lose_data(node);
 }
 
+/* True if the primary has answered since the command began. */
+static bool
+is_primary_there(OrrNode *node, const OrrClient *client, OrrMember *primary)
+{
+    return primary == orr_node_self(node) ||
+           (primary != NULL &&
+            orr_copies_probe_one(node, primary, orr_client_parked_at(node, client)));
+}
+
 /* An elected primary may still be storing its full copy. */
 static bool
 may_lack_log(const OrrNode *node, const OrrMember *primary)
 {
-    bool has_failed =
-        primary == orr_node_self(node) ? node->data.disk_failed : primary->probe.disk_failed;
-
-    return (primary->shard->start_offset > 0 || has_failed) && orr_member_answers(primary);
+    return primary->shard->start_offset > 0 ||
+           (primary == orr_node_self(node) ? node->data.disk_failed
+                                           : primary->probe.disk_failed);
 }
 
 /* The last member of a shard may go, but it must know that it is the last: only then
@@ -194,8 +202,7 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     OrrClient *client = orr_command_client(context);
     bool may_write =
         member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
-    const OrrMember *primary = orr_members_primary_of(node->context.members, member->shard);
-    bool may_be_needed = primary == NULL || may_lack_log(node, primary);
+    OrrMember *primary = orr_members_primary_of(node->context.members, member->shard);
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
     OrrQuiescence answer = has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY;
 
@@ -207,11 +214,20 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     if (answer == ORR_QUIESCE_LAST_COPY && orr_copies_is_last_member(member)) {
         answer = ORR_QUIESCE_UNDER_WAY;
     }
-    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || may_be_needed) ||
+    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) ||
         ((member->shard->slot_count == 0 || orr_node_may_lose_data(node)) &&
          orr_copies_is_last_member(member)) ||
         !orr_member_is_in_reach(member) || !orr_member_announced(member, ORR_CAN_QUIESCE)) {
         return false;
+    }
+    if (!may_write && is_primary_there(node, client, primary)) {
+        if (!may_lack_log(node, primary)) {
+            return false;
+        }
+    } else if (!may_write && has_answered && answer == ORR_QUIESCE_UNDER_WAY &&
+               !orr_copies_is_last_member(member)) {
+        answer =
+            ORR_QUIESCE_LAST_COPY; /* No other member has told the replica that it stays. */
     }
     if (!waits_or_refuses(context, answer)) {
         if (!may_write || !ignores_question(node, client, member)) {

@@ -329,17 +329,23 @@ orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns)
 }
 
 bool
+orr_copies_probe_one(OrrNode *node, OrrMember *member, OrrTime since_ns)
+{
+    if (member->probe.answered < since_ns && member->probe.sent < since_ns) {
+        orr_detector_probe(node->detector, node->now.mono_ns, member, node->out);
+    }
+    return member->probe.answered >= since_ns;
+}
+
+bool
 orr_copies_probe(OrrNode *node, OrrTime since_ns)
 {
     bool have_answered = true;
 
     for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (orr_copies_is_copy(node, mate) && mate->probe.answered < since_ns) {
+        if (orr_copies_is_copy(node, mate) && !orr_copies_probe_one(node, mate, since_ns)) {
             have_answered = false;
-            if (mate->probe.sent < since_ns) {
-                orr_detector_probe(node->detector, node->now.mono_ns, mate, node->out);
-            }
         }
     }
     return have_answered;

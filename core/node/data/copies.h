@@ -44,8 +44,9 @@ bool orr_copies_has_our_data(const OrrNode *node, const OrrMember *mate);
 /* True if this node is a replica, and no other member may have its keys. Only a member that has
  * answered a probe from `since_ns` or later counts as another copy. */
 bool orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns);
-/* True if all other copies have answered a probe from `since_ns` or later. Sends those probes.
- */
+/* True if the member has answered a probe from `since_ns` or later. Sends that probe. */
+bool orr_copies_probe_one(OrrNode *node, OrrMember *member, OrrTime since_ns);
+/* This does the same for all other copies, and is true if all have answered. */
 bool orr_copies_probe(OrrNode *node, OrrTime since_ns);
 
 bool orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member);
