@@ -1,6 +1,7 @@
 /* command_cluster_members.c - CLUSTER MEET, FORGET, REPLICATE, FAILOVER, RESET, ...: who
  * belongs to the cluster, and as what. */
 #include "election/fitness.h"
+#include "membership/tell.h"
 #include "node/clients/quiesce.h"
 #include "node/clients/shard_change.h"
 #include "node/clients/transaction.h"
@@ -176,7 +177,7 @@ refuses_for_fuller_replica(OrrCommandContext *context)
             orr_id_format(&mate->id, id);
             g_snprintf(text, sizeof text,
                        "ERR This node has no data, and replica %s has. Send the command there, "
-                       "or forget that replica first",
+                       "or stop that replica first",
                        id);
             orr_reply_error(context->reply, text);
             return true;
@@ -185,9 +186,10 @@ refuses_for_fuller_replica(OrrCommandContext *context)
     return false;
 }
 
-/* The voters may still reach a primary that this node does not hear. */
+/* The voters may still reach a primary that this node does not hear. TAKEOVER does not ask
+ * them, so it needs only this node's own verdict. */
 static bool
-would_empty_living_primary(const OrrNode *node)
+would_empty_living_primary(const OrrNode *node, bool takes_over)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
@@ -195,6 +197,7 @@ would_empty_living_primary(const OrrNode *node)
     return node->era.kind->streams && !orr_node_may_lose_data(node) &&
            node->context.offset == 0 && primary != NULL && primary->shard->slot_count > 0 &&
            primary->state == ORR_MEMBER_ALIVE &&
+           (!takes_over || orr_member_is_in_reach(primary)) &&
            (primary->pulse_at == 0 || primary->offset > 0);
 }
 
@@ -239,8 +242,6 @@ orr_cluster_failover(OrrCommandContext *context)
         orr_reply_error(context->reply,
                         "ERR This node has no data and has not joined its cluster yet. Wait "
                         "until a seed answers, or use CLUSTER MEET");
-    } else if (takes_over) {
-        orr_cluster_change(context, &takeover);
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
         orr_reply_error(
             context->reply,
@@ -251,12 +252,14 @@ orr_cluster_failover(OrrCommandContext *context)
         orr_reply_error(context->reply,
                         "ERR The primary is silent, may have another `voters`, and may still "
                         "serve. Bring it back, or stop it and send CLUSTER FAILOVER TAKEOVER");
-    } else if (wish == ORR_FAILOVER_FORCE && would_empty_living_primary(node)) {
+    } else if (context->arg_count == 3 && would_empty_living_primary(node, takes_over)) {
         orr_reply_error(context->reply,
                         "ERR This node has no data, and its primary has not failed. Wait until "
                         "it has copied the data, or stop that primary");
-    } else if (wish == ORR_FAILOVER_FORCE && refuses_for_fuller_replica(context)) {
+    } else if (context->arg_count == 3 && refuses_for_fuller_replica(context)) {
         return;
+    } else if (takes_over) {
+        orr_cluster_change(context, &takeover);
     } else if (orr_node_failover(node, wish, node->out) == ORR_OK) {
         orr_reply_ok(context->reply);
     } else {
@@ -284,7 +287,9 @@ warn_of_reset(OrrNode *node)
         (!orr_node_has_slots_or_moved_keys(node) && node->transit.holds == NULL)) {
         return;
     }
-    if (orr_copies_may_be_last(node, 0)) {
+    if (orr_copies_may_be_last(node, 0) ||
+        (node->era.kind->streams && !orr_node_is_primary(node) &&
+         orr_quiesce_self(node) != ORR_QUIESCE_DONE)) {
         orr_node_warn(node, "drops what may be the last copy of its shard's keys", node->out);
     } else if (orr_node_is_primary(node) && node->era.kind->streams &&
                orr_copies_least_offset(node) < node->context.offset) {
