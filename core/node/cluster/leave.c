@@ -174,23 +174,55 @@ orr_node_awaits_voters(OrrNode *node, OrrEffects *out)
     return waits;
 }
 
-/* With another member the hand-over comes first, and a snapshot would delay its vote. */
 static bool
-has_sole_copy_in_memory(const OrrNode *node)
+has_mate_that_can_store(const OrrNode *node)
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         if (orr_copies_can_store(node, mate)) {
-            return false;
+            return true;
         }
     }
-    return orr_node_lacks_log(node);
+    return false;
+}
+
+/* With another member the hand-over comes first, and a snapshot would delay its vote. */
+static bool
+has_sole_copy_in_memory(const OrrNode *node)
+{
+    return !has_mate_that_can_store(node) && orr_node_lacks_log(node);
 }
 
 bool
 orr_node_has_slots_or_moved_keys(const OrrNode *node)
 {
     return orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys;
+}
+
+static bool
+is_primary_gone(const OrrNode *node)
+{
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+
+    return primary == NULL || !orr_member_is_in_reach(primary);
+}
+
+/* True for a replica whose data no other member is known to have. Without a primary, only an
+ * answer since the request to leave counts. */
+static bool
+may_have_last_writes(const OrrNode *node)
+{
+    return node->era.kind->streams && !node->role.forgotten &&
+           orr_node_self(node)->shard->slot_count > 0 &&
+           orr_copies_may_be_last(node, is_primary_gone(node) ? node->leaving.began_at : 0);
+}
+
+/* Such a replica can win the election, and then hand over as any primary does. */
+static bool
+awaits_own_election(const OrrNode *node)
+{
+    return is_primary_gone(node) && may_have_last_writes(node) && has_mate_that_can_store(node);
 }
 
 static bool
@@ -205,6 +237,10 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
         return true;
     }
     if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {
+        return true;
+    }
+    if (awaits_own_election(node)) {
+        (void)orr_copies_probe(node, node->leaving.began_at);
         return true;
     }
     if (!orr_node_has_slots_or_moved_keys(node) || primary == NULL) {
@@ -223,16 +259,11 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
 static void
 warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
 {
-    const OrrShard *shard = orr_node_self(node)->shard;
     bool replica_lags = node->era.kind->streams && orr_node_is_primary(node) &&
                         !node->role.forgotten && orr_node_has_slots_or_moved_keys(node) &&
                         orr_copies_least_offset(node) < node->context.offset;
-    bool is_last_copy = node->era.kind->streams && !node->role.forgotten &&
-                        shard->slot_count > 0 &&
-                        orr_members_primary_of(node->context.members, shard) == NULL &&
-                        orr_copies_may_be_last(node, 0);
 
-    if (replica_lags || is_last_copy || look_at_mates(node) != ORR_SHARING_DONE) {
+    if (replica_lags || may_have_last_writes(node) || look_at_mates(node) != ORR_SHARING_DONE) {
         orr_node_warn(node, ORR_NOTE_STOPS_UNCONFIRMED, out);
     }
 }
@@ -263,7 +294,7 @@ wait_for_lagging_member(OrrNode *node)
             return;
         }
         heard_ns = awaits_replica(node) ? heard_ns : replicas.heard_ns;
-    } else if (look_at_mates(node) != ORR_SHARING_UNDER_WAY) {
+    } else if (look_at_mates(node) != ORR_SHARING_UNDER_WAY && !awaits_own_election(node)) {
         return;
     }
     OrrTime until = heard_ns + node->config.settings.node_timeout_ns;
@@ -284,6 +315,7 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
     if (node->life != ORR_LIFE_UP || node->leaving.until != 0) {
         return ORR_REFUSED;
     }
+    node->leaving.began_at = node->now.mono_ns;
     node->era.kind->begin_leave(node, ORR_NEVER);
     if (!has_cause_to_stay(node, out)) {
         warn_of_unconfirmed_writes(node, out);

@@ -22,6 +22,7 @@ typedef struct OrrShardChange {
 
 typedef struct OrrLeaving {
     OrrTime until;          /* hands over, for that long at most; 0: it does not leave */
+    OrrTime began_at;       /* The node was asked to leave then. */
     OrrTime lag_until;      /* A lagging member can extend that wait until then. */
     OrrTime again_at;       /* the next look at the replicas */
     OrrTime tell_at;        /* the next word to the one that is to take over */

@@ -223,7 +223,7 @@ test_a_voter_stays_until_a_forget_is_settled(void)
 
 /* Node 8 misses a write, and the primary is forgotten. Only node 5 can keep that write. */
 static void
-test_the_last_copy_warns_in_a_shard_without_a_primary(void)
+test_the_last_copy_hands_over_in_a_shard_without_a_primary(void)
 {
     for (size_t leaver = 5; leaver <= 8; leaver += 3) {
         Box *box = cluster_with(orr_settings_default());
@@ -236,15 +236,38 @@ test_the_last_copy_warns_in_a_shard_without_a_primary(void)
         T_STR_EQ(box_ask(box, 0, line), "+OK\r\n");
         box_run(box, ORR_NS_PER_S / 10);
 
-        T_EQ(leave(box, leaver), ORR_REFUSED);
+        (void)leave(box, leaver);
+        for (unsigned i = 0; i < 2000 && box_view(box, leaver).handing_over; i++) {
+            box_run(box, 10 * ORR_NS_PER_MS);
+        }
+        box_kill(box, leaver);
+        box_run(box, 60 * ORR_NS_PER_S);
 
-        T_EQ(box_trace_count(box, "stops with writes"), leaver == 5 ? 1 : 0);
+        T_STR_EQ(box_command(box, leaver == 5 ? 8 : 5, "GET x"), "$4\r\nlast\r\n");
+        T_EQ(box_trace_count(box, "stops with writes"), 0);
         box_free(box);
     }
 }
 
+static void
+test_the_last_copy_warns_if_nobody_can_take_it(void)
+{
+    Box *box = cluster(1);
+
+    T_STR_EQ(box_command(box, OWNER, "SET x last"), "+OK\r\n");
+    box_run(box, ORR_NS_PER_S);
+    box_kill(box, OWNER);
+    box_run(box, ORR_NS_PER_S / 10);
+
+    T_EQ(leave(box, 5), ORR_REFUSED);
+
+    T_EQ(box_trace_count(box, "stops with writes"), 1);
+    box_free(box);
+}
+
 static const Test tests[] = {
-    TEST(test_the_last_copy_warns_in_a_shard_without_a_primary),
+    TEST(test_the_last_copy_hands_over_in_a_shard_without_a_primary),
+    TEST(test_the_last_copy_warns_if_nobody_can_take_it),
     TEST(test_a_voter_stays_until_a_forget_is_settled),
     TEST(test_a_drained_primary_can_stop_at_once),
     TEST(test_a_replica_with_a_full_disk_is_passed_over),
