@@ -2,7 +2,7 @@
 
 #include "membership/members.h"
 #include "membership/tell.h"
-#include "node/internal.h"
+#include "node/data/copies.h"
 
 /* The first probe after a start lacks the settings, so only the second answer confirms them. */
 #define CONFIRMING_ANSWERS 2u
@@ -96,6 +96,10 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
         mate->probe.keeps_data = (saved->settings & HAS_MATE_WITH_DATA) != 0 &&
                                  orr_node_may_lose_data(node) && is_other_with_data(node, mate);
     }
+    /* That mate may be one whose ban a majority has yet to store. */
+    node->saved.ended_bans.kept_data =
+        !has_log && (saved->settings & HAS_MATE_WITH_DATA) != 0 &&
+        node->config.settings.coordination != ORR_COORDINATION_LOWEST_ID;
     set_bits(node, HAS_OTHER_VOTERS,
              (is_doubtful ? HAS_OTHER_VOTERS : 0) |
                  (is_doubtful || !orr_node_may_lose_data(node) ? HAS_UNLIKE_MEMBER : 0));
@@ -221,11 +225,9 @@ store_differences(OrrNode *node, OrrEffects *out)
         if (mate->probe.has_other_voters && is_other_with_data(node, mate)) {
             bits |= HAS_OTHER_VOTERS;
         }
-        if (mate->probe.keeps_data && orr_node_may_lose_data(node) &&
-            is_other_with_data(node, mate)) {
-            bits |= HAS_MATE_WITH_DATA;
-        }
     }
+    bits |=
+        orr_node_may_lose_data(node) && !orr_mates_are_caches(node) ? HAS_MATE_WITH_DATA : 0;
     if (orr_node_misses_members(node)) { /* A missing member may be the one that differs. */
         bits |= node->saved.settings & mask;
         node->context.has_mixed_voters = (bits & HAS_MIXED_VOTERS) != 0;
@@ -314,7 +316,8 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
     node->context.has_mixed_voters |= has_other_voters;
     /* A FORGET may end a difference, too. */
     if (probe->has_told_settings && probe->has_other_voters == has_other_voters &&
-        probe->keeps_data == keeps_data && !node->context.has_mixed_voters) {
+        probe->keeps_data == keeps_data && !node->context.has_mixed_voters &&
+        !((node->saved.settings & HAS_MATE_WITH_DATA) != 0 && orr_mates_are_caches(node))) {
         return;
     }
     log_differences(node, peer, has_other_voters && (differs || !tells), keeps_data, out);
