@@ -294,6 +294,8 @@ finish(OrrLww *self, Peer *peer)
     if (self->compare.sync.cause == ORR_LWW_REBUILD) {
         orr_lww_inherit_evictions(self, peer);
         orr_lww_assume_dropped(self, self->compare.their_floor);
+        /* The peers count the writes before this heartbeat as late, so it cannot wait. */
+        orr_lww_beat(self);
     }
     end(self, peer, true);
 }

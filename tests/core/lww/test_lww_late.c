@@ -504,7 +504,38 @@ test_fields_of_expired_hashes_arrive_in_turn(void)
     rig_clear(&rig);
 }
 
+/* A host serves a client between the last message of a rebuild and the next step. */
+static void
+test_first_writes_of_a_newcomer_are_not_late(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    OrrId ids[] = {rig.members[0].id, rig.members[1].id};
+
+    rig_set(&rig, 0, "kept", "1");
+    rig_set(&rig, 0, "gone", NULL);
+    rig_run(&rig, 10 * S);
+    rig_crash(&rig, 1, true);
+    orr_lww_set_members(rig.members[0].lww, rig_now(&rig.members[0]), ids, 1);
+    orr_lww_set_members(rig.members[0].lww, rig_now(&rig.members[0]), ids, 2);
+    while (rig_view(&rig, 1).rebuilds == 0) {
+        for (unsigned i = 0; i < rig.count; i++) {
+            orr_lww_step(rig.members[i].lww, rig_now(&rig.members[i]));
+        }
+        rig.now_ns += MS;
+        rig_deliver(&rig);
+    }
+    rig_add(&rig, 1, "visits", 1);
+    rig_run(&rig, 10 * S);
+
+    T_TRUE(rig_is_equal(&rig));
+    T_EQ(rig_conflicts(&rig, 0), 0);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_first_writes_of_a_newcomer_are_not_late),
     TEST(test_pending_deletes_are_unshared),
     TEST(test_a_restart_keeps_which_peer_is_absent),
     TEST(test_a_restart_keeps_that_late_writes_are_due),
