@@ -113,6 +113,8 @@ const SimHuntRow sim_hunt_machines[] = {
      0, 0, NULL},
     {1, "disk.default: sync exp 1ms  bitrot 10%", 0, HUNT_ROUTINE | HUNT_MISTAKES, 0, NULL},
     {25, "clocks.default: skew uniform -50ms 50ms{|  drift normal 0ppm 100ppm}", 0, 0, 0, NULL},
+    /* A server takes requests and messages that are ready before it looks at its timers. */
+    {30, "clocks.any: timers late lognormal {100us p99 5ms|1ms p99 15ms}", 0, 0, 0, NULL},
     {4, "store.db: capacity 500/s  latency exp 5ms", 0, HUNT_SMALL, 0, NULL},
     {0},
 };

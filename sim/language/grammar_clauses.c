@@ -43,6 +43,9 @@ const SimRow sim_grammar_clauses[] = {
      "Error of the wall clock at the start", "skew uniform -20ms 20ms", 0, NULL},
     {K SIM_CLAUSE_DRIFT, SIM_CONTEXT_CLOCK, "drift <dist:drift>", "Error of the clock's speed",
      "drift normal 0ppm 50ppm", 0, NULL},
+    {K SIM_CLAUSE_TIMERS_LATE, SIM_CONTEXT_CLOCK, "timers late <dist:dist>",
+     "Delay of each timer, during which the node still takes requests and messages",
+     "timers late exp 1ms", 0, NULL},
 
     {K SIM_CLAUSE_SYNC, SIM_CONTEXT_DISK, "sync <dist:dist>", "Duration of a sync",
      "sync exp 2ms", 0, NULL},

@@ -118,8 +118,10 @@ typedef struct SimClockRule {
     const SimTarget *who; /* NULL: the default */
     bool has_skew;
     bool has_drift;
-    SimDist skew;  /* of the wall clock at the start, ns */
-    SimDist drift; /* of both clocks, ppm */
+    bool has_lateness;
+    SimDist skew;     /* of the wall clock at the start, ns */
+    SimDist drift;    /* of both clocks, ppm */
+    SimDist lateness; /* of each timer, ns */
     unsigned rank;
     SimWhere where;
 } SimClockRule;

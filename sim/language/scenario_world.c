@@ -225,6 +225,9 @@ take_clock(const SimSentence *out, void *into)
     if ((int)out->kind == SIM_CLAUSE_SKEW) {
         rule->has_skew = true;
         rule->skew = out->part[SIM_PART_DIST].dist;
+    } else if ((int)out->kind == SIM_CLAUSE_TIMERS_LATE) {
+        rule->has_lateness = true;
+        rule->lateness = out->part[SIM_PART_DIST].dist;
     } else {
         rule->has_drift = true;
         rule->drift = out->part[SIM_PART_DIST].dist;

@@ -105,8 +105,9 @@ typedef struct SimHost {
     uint64_t stopwatch_ns;
     /* the deadline */
     SimEventHandle deadline_event;
-    OrrTime deadline_ns; /* virtual; ORR_NEVER: none is planned */
-    uint32_t spins;      /* TIME events in a row after which the deadline had come already */
+    OrrTime deadline_ns;             /* virtual; ORR_NEVER: none is planned */
+    const SimClockRule *late_timers; /* The event comes later by this rule; or NULL. */
+    uint32_t spins; /* TIME events in a row after which the deadline had come already */
     /* what checks saw last */
     uint64_t change;
     OrrNodeView view;       /* as of the last change */

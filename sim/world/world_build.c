@@ -322,6 +322,10 @@ set_clock(SimHost *host)
         if (meant && rule->has_drift && (best[1] == NULL || rule->rank >= best[1]->rank)) {
             best[1] = rule;
         }
+        if (meant && rule->has_lateness &&
+            (host->late_timers == NULL || rule->rank >= host->late_timers->rank)) {
+            host->late_timers = rule;
+        }
     }
     for (unsigned i = 0; i < 2; i++) {
         if (best[i] != NULL) {

@@ -62,6 +62,11 @@ plan_deadline(SimHost *host)
         (void)sim_queue_cancel(world->queue, host->deadline_event);
     }
     host->deadline_ns = at;
+    if (host->late_timers != NULL) {
+        SimDistribution lateness = sim_distribution_of(&host->late_timers->lateness);
+
+        at += MAX(sim_distribution_sample(&lateness, &host->rng), 0);
+    }
     host->deadline_event = sim_world_plan(world, at, SIM_EVENT_DEADLINE, host->index, 0);
 }
 
