@@ -228,7 +228,7 @@ _.yaml_ appended, comes first.
 	hunt: keep the timeline of each FILE, and add a few faults near its moments. Only this option takes several files.
 
 *--routine*
-	hunt: draw routine runs, in which nothing fails and no write may be lost.
+	hunt: draw routine runs, in which no write may be lost.
 
 *--mistakes*
 	hunt: draw runs in which operators send commands to the wrong nodes.

@@ -42,7 +42,7 @@ const SimOption sim_hunt_options[] = {
      "Draw dense runs, which repeat a few operators' commands among many faults"},
     {"unattended", 0, NULL,
      "Draw unattended runs, in which a node stays down and operators come late"},
-    {"routine", 0, NULL, "Draw routine runs, in which nothing fails and no write may be lost"},
+    {"routine", 0, NULL, "Draw routine runs, in which no write may be lost"},
     {"mistakes", 0, NULL, "Draw runs in which operators send commands to the wrong nodes"},
     {"stale-disk", 0, NULL, "Draw runs in which a node restarts before it has stored a change"},
     {"reassign", 0, NULL, "Draw runs in which other shards take a slot from an absent one"},

@@ -19,7 +19,7 @@ typedef enum SimHuntSize {
                      */
     SIM_HUNT_DENSE, /* A small cluster gets a few kinds of commands many times. */
     SIM_HUNT_UNATTENDED, /* A node of a small cluster stays down, and operators come late. */
-    SIM_HUNT_ROUTINE,    /* Operators work on a small cluster, and nothing fails. */
+    SIM_HUNT_ROUTINE,    /* Operators work on a small cluster, and lose no write. */
     SIM_HUNT_MISTAKES,   /* One node loses its data, and operators send commands to any node. */
     SIM_HUNT_STALE_DISK, /* A node restarts behind a cut before it has stored a change. */
     SIM_HUNT_REASSIGN,   /* Operators give the slot of an absent shard to other shards. */

@@ -1,13 +1,15 @@
-/* The hunt draws routine runs here. They have no faults, so no write may be lost:
+/* The hunt draws routine runs here. No write may be lost in them:
  *
  *     |--- a replica is slow, and may need a full copy ---|
  *              ^  ^ operators give commands
  *                        ^ one node stops or leaves
  *
- * Each node is back, and has caught up, before the next one goes.
+ * Each node is back, and has caught up, before the next one goes. The functions below draw a
+ * few other courses, in which some member always has all writes.
  */
 #include "timeline.h"
 
+#define CAN_REPLACE (HUNT_REPLICAS | HUNT_SPARES | HUNT_MANY_VOTERS)
 #define FOR "  for {lasts}"
 #define LINK "shard {shard} -> {node}"
 
@@ -17,6 +19,13 @@ static const SimHuntRow lags[] = {
     {3, "latency " LINK " normal {60|100}ms 10ms" FOR, 0, 0, 0, NULL},
     {2, "disk slow {node} sync exp {20|50}ms" FOR, 0, 0, 0, NULL},
     {3, "pause {node}  for {100|200}ms; bandwidth " LINK " {2|4|8}Mbit" FOR, 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow long_lags[] = {
+    {2, "latency {leaver-mate} -> {node} {400|800}ms" FOR, 0, 0, 0, NULL},
+    {1, "bandwidth {leaver-mate} -> {node} {100kbit|1Mbit}" FOR, 0, 0, 0, NULL},
+    {2, "{cut|hold} {leaver-mate} -> {node}" FOR, 0, 0, 0, NULL},
     {0},
 };
 
@@ -43,6 +52,45 @@ static const SimHuntRow openings[] = {
 
 static const SimHuntRow failovers[] = {
     {1, "admin {node} CLUSTER FAILOVER", 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow joins[] = {
+    {1, "join {node} as replica of shard {shard}", 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow last_stops[] = {
+    {1, "stop {node} gracefully", 0, 0, 0, NULL},
+    {0},
+};
+
+#define REPLACED "{leaver} {leaver-mate}"
+
+static const SimHuntRow removals[] = {
+    {1, "forget " REPLACED " on {node}", 0, 0, HUNT_REMOVED, "leave forgotten nodes"},
+    {0},
+};
+
+#define SET_TIMEOUT "admin any CONFIG SET cluster-node-timeout "
+
+/* With rare heartbeats, the replicas know less of each other. */
+static const SimHuntRow timeouts[] = {
+    {1, SET_TIMEOUT "{first-timeout}", HUNT_TUNABLE, HUNT_OLD_NODES, 0, NULL},
+    {3, SET_TIMEOUT "{3000|5000}", HUNT_TUNABLE, HUNT_OLD_NODES, 0,
+     SET_TIMEOUT "{first-timeout}"},
+    {0},
+};
+
+static const SimHuntRow write_pauses[] = {
+    {1, "admin {node} CLIENT PAUSE 2000 WRITE", 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow failures[] = {
+    {4, "{kill|stop} {node}  restart after {{election}|{outage}|0ms..500ms}", 0, 0, 0, NULL},
+    {2, "power off {node}  restart after {{election}|{outage}|0ms..500ms}", 0, 0, HUNT_POWER,
+     NULL},
     {0},
 };
 
@@ -82,6 +130,43 @@ draw_stop_during_copy(Timeline *self)
     draw->settle_ms = FIRST_MS + 4000 + 10 * draw->timeout_ms;
 }
 
+/* A new member joins a shard over a slow link. Operators then stop two old members, one just
+ * after the other, and forget them. */
+static void
+draw_replacement(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    g_autofree char *spare = sim_templates_expand(&draw->templates, "{spare}");
+    bool is_primary_first = sim_templates_chance(&draw->templates, 70);
+    unsigned at_ms = FIRST_MS + 1000 + sim_templates_below(&draw->templates, 1000);
+
+    sim_draw_aim_at(draw, draw->leaver_shard);
+    sim_draw_from(self, lags, spare, FIRST_MS + 1, 2000 + sim_draw_span_ms(draw, 1000));
+    sim_draw_from(self, joins, spare, FIRST_MS, 0);
+    sim_draw_from(self, last_stops, is_primary_first ? "{leaver-mate}" : "{leaver}", at_ms, 0);
+    at_ms += sim_draw_span_ms(draw, 1000);
+    sim_draw_from(self, last_stops, is_primary_first ? "{leaver}" : "{leaver-mate}", at_ms, 0);
+    sim_draw_from(self, removals, spare, at_ms + 8000, 0);
+    draw->settle_ms = at_ms + 8000 + 3 * draw->timeout_ms;
+}
+
+/* The primary fails while one replica lags. Its writes have paused for long enough that the
+ * other replica has them all, so that one must win. */
+static void
+draw_election_beside_lag(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    unsigned at_ms = 2 * FIRST_MS + sim_templates_below(&draw->templates, 1500);
+
+    sim_draw_aim_at(draw, draw->leaver_shard);
+    sim_draw_from(self, timeouts, "any", FIRST_MS / 10, 0);
+    sim_draw_from(self, long_lags, "{leaver}", at_ms - 100 - sim_draw_span_ms(draw, 1500),
+                  4000);
+    sim_draw_from(self, write_pauses, "{leaver-mate}", at_ms, 0);
+    sim_draw_from(self, failures, "{leaver-mate}", at_ms + 80 + sim_draw_span_ms(draw, 200), 0);
+    draw->settle_ms = at_ms + 6000 + 8 * draw->timeout_ms;
+}
+
 /* Returns a moment of the lag. A stopping primary waits 5 s, so the lag is shorter. */
 static unsigned
 draw_lag(Timeline *self, unsigned at_ms)
@@ -108,6 +193,15 @@ sim_draw_routine(Timeline *self)
     }
     if (has_replicas && sim_templates_chance(templates, 15)) {
         draw_stop_during_copy(self);
+        return;
+    }
+    if (has_replicas && draw->cluster->shards[draw->leaver_shard].node_count > 2 &&
+        sim_templates_chance(templates, 40)) {
+        draw_election_beside_lag(self);
+        return;
+    }
+    if ((draw->traits & CAN_REPLACE) == CAN_REPLACE && sim_templates_chance(templates, 50)) {
+        draw_replacement(self);
         return;
     }
     if (sim_templates_chance(templates, (draw->traits & HUNT_THIN_SHARD) != 0 ? 60 : 10)) {
