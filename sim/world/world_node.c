@@ -62,7 +62,7 @@ plan_deadline(SimHost *host)
         (void)sim_queue_cancel(world->queue, host->deadline_event);
     }
     host->deadline_ns = at;
-    if (host->late_timers != NULL) {
+    if (host->late_timers != NULL && host->spins == 0) { /* Long work is delayed only once. */
         SimDistribution lateness = sim_distribution_of(&host->late_timers->lateness);
 
         at += MAX(sim_distribution_sample(&lateness, &host->rng), 0);
