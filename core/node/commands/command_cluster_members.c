@@ -186,8 +186,8 @@ refuses_for_fuller_replica(OrrCommandContext *context)
     return false;
 }
 
-/* The voters may still reach a primary that this node does not hear. TAKEOVER does not ask
- * them, so it needs only this node's own verdict. */
+/* The voters may still reach a primary that this node does not hear. TAKEOVER is meant for such
+ * a primary, so only one that is heard counts then. */
 static bool
 would_empty_living_primary(const OrrNode *node, bool takes_over)
 {
@@ -197,8 +197,8 @@ would_empty_living_primary(const OrrNode *node, bool takes_over)
     return node->era.kind->streams && !orr_node_may_lose_data(node) &&
            node->context.offset == 0 && primary != NULL && primary->shard->slot_count > 0 &&
            primary->state == ORR_MEMBER_ALIVE &&
-           (!takes_over || orr_member_is_in_reach(primary)) &&
-           (primary->pulse_at == 0 || primary->offset > 0);
+           (takes_over ? primary->offset > 0 && orr_member_is_in_reach(primary)
+                       : primary->offset > 0 || primary->pulse_at == 0);
 }
 
 void
