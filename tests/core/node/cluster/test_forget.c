@@ -102,7 +102,7 @@ test_forget_answers_when_it_is_stored(void)
 
     box->nodes[0].silent = true;
     box->nodes[0].disk_ns = 20 * ORR_NS_PER_MS;
-    T_STR_EQ(forget(box, 0, 4), "+OK\r\n");
+    T_STR_EQ(forget(box, 0, 3), "+OK\r\n");
     box_cut_power(box, 0);
     box_boot(box, 0);
     box_run(box, ORR_NS_PER_S);

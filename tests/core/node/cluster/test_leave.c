@@ -208,6 +208,10 @@ test_a_voter_stays_until_a_forget_is_settled(void)
         box_kill(box, 3);
         orr_id_format(&box->nodes[3].config.id, line + strlen(line));
         (void)box_command(box, 2, line);
+        for (int i = 0; i < 1000 && box_trace_count(box, "member-forgotten") == 0; i++) {
+            box_run(box, ORR_NS_PER_MS / 10);
+        }
+        T_TRUE(box_trace_count(box, "member-forgotten") > 0);
         box_run(box, pause_ns);
         (void)leave(box, 2);
         while (box_view(box, 2).handing_over) {

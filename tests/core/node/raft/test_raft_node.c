@@ -526,24 +526,29 @@ test_a_late_forget_spares_a_new_primary(void)
 {
     Box *box = running(3, 1);
     char line[64] = "CLUSTER FORGET ";
-    size_t asked = 1 + (size_t)tells(box, 1, "cluster_raft_role:leader");
+    size_t primary = (find_leader(box) + 1) % 3;
+    size_t asked = (primary + 1) % 3;
+    size_t replica = primary + 3;
 
-    orr_id_format(&box->nodes[3].config.id, line + strlen(line));
+    orr_id_format(&box->nodes[replica].config.id, line + strlen(line));
     for (size_t i = 0; i < box->count; i++) {
-        box_cut(box, asked, i, true);
+        if (i != primary) {
+            box_cut(box, asked, i, true);
+        }
     }
     (void)box_command(box, asked, line);
-    box_kill(box, 0);
-    for (int i = 0; i < 300 && box_view(box, 3).role != ORR_ROLE_PRIMARY; i++) {
+    run(box, 10 * ORR_NS_PER_MS); /* The primary answers, so the command is proposed. */
+    box_kill(box, primary);
+    for (int i = 0; i < 300 && box_view(box, replica).role != ORR_ROLE_PRIMARY; i++) {
         run(box, 10 * ORR_NS_PER_MS);
     }
-    T_EQ(box_view(box, 3).role, ORR_ROLE_PRIMARY);
+    T_EQ(box_view(box, replica).role, ORR_ROLE_PRIMARY);
     T_STR_EQ(box->reply->str, "");
     box_heal(box);
     run(box, 3 * N);
 
     T_TRUE(g_str_has_prefix(box->reply->str, "-ERR The cluster did not agree"));
-    T_EQ(box_owner(box, 0), 3);
+    T_EQ(box_owner(box, (uint16_t)(ORR_SLOT_COUNT * primary / 3 + 1)), (int)replica);
     box_free(box);
 }
 
