@@ -181,9 +181,12 @@ is_outdated(const OrrNode *node, const OrrOpenSlot *open)
     bool is_with_third =
         !orr_id_is_none(&view.shard) && !orr_id_equal(&view.shard, &open->peer);
     bool has_come_back = orr_id_equal(&view.shard, &open->first_owner);
-    const OrrMember *source = orr_move_primary(node, &open->peer);
+    const OrrShard *shard = orr_members_shard(node->context.members, &open->peer);
+    const OrrMember *source =
+        shard == NULL ? NULL : orr_members_find(node->context.members, &shard->primary);
 
-    /* A source that is no cache raises the version after a failover, and the move goes on. */
+    /* A source that is no cache raises the version after a failover, and the move goes on, also
+     * while its primary is failed or forgotten. */
     if (!is_with_third && source != NULL && source->probe.keeps_data && !open->has_lost_lease &&
         !open->is_from_predecessor) {
         return false;
