@@ -201,6 +201,25 @@ would_empty_living_primary(const OrrNode *node, bool takes_over)
                        : primary->offset > 0 || primary->pulse_at == 0);
 }
 
+/* An empty node that has just started does not know yet which members of its shard have data.
+ */
+static bool
+waits_to_hear_mates(OrrCommandContext *context)
+{
+    OrrNode *node = orr_command_node(context);
+
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (node->context.offset == 0 && mate->pulse_at == 0 &&
+            orr_copies_can_store(node, mate)) {
+            (void)orr_copies_probe(node,
+                                   orr_client_parked_at(node, orr_command_client(context)));
+            return orr_quiesce_park(node, orr_command_client(context));
+        }
+    }
+    return false;
+}
+
 void
 orr_cluster_failover(OrrCommandContext *context)
 {
@@ -223,6 +242,9 @@ orr_cluster_failover(OrrCommandContext *context)
             orr_reply_error(context->reply, "ERR syntax error");
             return;
         }
+    }
+    if (context->arg_count == 3 && !orr_node_is_primary(node) && waits_to_hear_mates(context)) {
+        return;
     }
     orr_cluster_trace_admin(context);
     if (orr_node_is_primary(node)) {
