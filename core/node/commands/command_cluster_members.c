@@ -187,18 +187,23 @@ refuses_for_fuller_replica(OrrCommandContext *context)
 }
 
 /* The voters may still reach a primary that this node does not hear. TAKEOVER is meant for such
- * a primary, so only one that is heard counts then. */
+ * a primary, so only one that is heard counts then. It does not wait for the rest of a first
+ * copy. */
 static bool
 would_empty_living_primary(const OrrNode *node, bool takes_over)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
 
-    return node->era.kind->streams && !orr_node_may_lose_data(node) &&
-           node->context.offset == 0 && primary != NULL && primary->shard->slot_count > 0 &&
-           primary->state == ORR_MEMBER_ALIVE &&
-           (takes_over ? primary->offset > 0 && orr_member_is_in_reach(primary)
-                       : primary->offset > 0 || primary->pulse_at == 0);
+    if (!node->era.kind->streams || orr_node_may_lose_data(node) || primary == NULL ||
+        primary->shard->slot_count == 0 || primary->state != ORR_MEMBER_ALIVE) {
+        return false;
+    }
+    if (takes_over) {
+        return (node->context.offset == 0 || node->emptied.is_catching_up) &&
+               primary->offset > node->context.offset && orr_member_is_in_reach(primary);
+    }
+    return node->context.offset == 0 && (primary->pulse_at == 0 || primary->offset > 0);
 }
 
 /* An empty node that has just started does not know yet which members of its shard have data.
@@ -275,9 +280,10 @@ orr_cluster_failover(OrrCommandContext *context)
                         "ERR The primary is silent, may have another `voters`, and may still "
                         "serve. Bring it back, or stop it and send CLUSTER FAILOVER TAKEOVER");
     } else if (context->arg_count == 3 && would_empty_living_primary(node, takes_over)) {
-        orr_reply_error(context->reply,
-                        "ERR This node has no data, and its primary has not failed. Wait until "
-                        "it has copied the data, or stop that primary");
+        orr_reply_error(
+            context->reply,
+            "ERR This node lacks the data of its primary, which has not failed. Wait until "
+            "it has copied them, or stop that primary");
     } else if (context->arg_count == 3 && refuses_for_fuller_replica(context)) {
         return;
     } else if (takes_over) {
