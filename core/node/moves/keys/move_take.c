@@ -187,8 +187,8 @@ is_outdated(const OrrNode *node, const OrrOpenSlot *open)
 
     /* A source that is no cache raises the version after a failover, and the move goes on, also
      * while its primary is failed or forgotten. */
-    if (!is_with_third && source != NULL && source->probe.keeps_data && !open->has_lost_lease &&
-        !open->is_from_predecessor) {
+    if (!is_with_third && source != NULL && source->shard == shard &&
+        source->probe.keeps_data && !open->has_lost_lease && !open->is_from_predecessor) {
         return false;
     }
     return orr_node_may_lose_data(node) && open->state == ORR_OPEN_IMPORTING &&
