@@ -174,13 +174,12 @@ orr_node_awaits_voters(OrrNode *node, OrrEffects *out)
     return waits;
 }
 
-/* `except` may be NULL. */
 static bool
-has_mate_that_can_store(const OrrNode *node, const OrrMember *except)
+has_mate_that_can_store(const OrrNode *node)
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (mate != except && orr_copies_can_store(node, mate)) {
+        if (orr_copies_can_store(node, mate)) {
             return true;
         }
     }
@@ -191,7 +190,7 @@ has_mate_that_can_store(const OrrNode *node, const OrrMember *except)
 static bool
 has_sole_copy_in_memory(const OrrNode *node)
 {
-    return !has_mate_that_can_store(node, NULL) && orr_node_lacks_log(node);
+    return !has_mate_that_can_store(node) && orr_node_lacks_log(node);
 }
 
 bool
@@ -200,31 +199,25 @@ orr_node_has_slots_or_moved_keys(const OrrNode *node)
     return orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys;
 }
 
-/* True for a replica whose data no other member is known to have. Only an answer since the
- * request to leave counts, except at a sole replica whose primary seems to run: that one leaves
- * at once. */
+/* True for a replica until another member shows its data, after the request to leave. */
 static bool
 may_have_last_writes(const OrrNode *node)
 {
-    const OrrShard *shard = orr_node_self(node)->shard;
-    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
-    bool trusts_primary = primary != NULL && orr_member_is_in_reach(primary) &&
-                          !has_mate_that_can_store(node, primary);
-
-    return node->era.kind->streams && !node->role.forgotten && shard->slot_count > 0 &&
-           orr_copies_may_be_last(node, trusts_primary ? 0 : node->leaving.began_at);
+    return node->era.kind->streams && !node->role.forgotten &&
+           orr_node_self(node)->shard->slot_count > 0 &&
+           orr_copies_may_be_last(node, node->leaving.began_at);
 }
 
 /* The primary may just have died. This replica can then win the election, and hand over to
  * another one as any primary does. */
 static bool
-awaits_own_election(const OrrNode *node)
+waits_for_other_copy(const OrrNode *node)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
 
     return (primary == NULL || primary->probe.answered < node->leaving.began_at) &&
-           has_mate_that_can_store(node, primary) && may_have_last_writes(node);
+           has_mate_that_can_store(node) && may_have_last_writes(node);
 }
 
 static bool
@@ -241,7 +234,7 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
     if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {
         return true;
     }
-    if (awaits_own_election(node)) {
+    if (waits_for_other_copy(node)) {
         (void)orr_copies_probe(node, node->leaving.began_at);
         return true;
     }
@@ -296,7 +289,7 @@ wait_for_lagging_member(OrrNode *node)
             return;
         }
         heard_ns = awaits_replica(node) ? heard_ns : replicas.heard_ns;
-    } else if (look_at_mates(node) != ORR_SHARING_UNDER_WAY && !awaits_own_election(node)) {
+    } else if (look_at_mates(node) != ORR_SHARING_UNDER_WAY && !waits_for_other_copy(node)) {
         return;
     }
     OrrTime until = heard_ns + node->config.settings.node_timeout_ns;

@@ -9,6 +9,7 @@
 #include "membership/staleness.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/clients/client.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 
@@ -168,6 +169,11 @@ orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
     node->role.paused_until = 0;
     node->role.collision_until = 0;
     node->role.renewing_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
+    /* A stopping replica is elected only to hand over. New writes might reach no successor. */
+    if (node->leaving.until != 0 && node->leaving.is_replica && node->era.kind->streams) {
+        orr_clients_pause(node, node->now.mono_ns + node->config.settings.node_timeout_ns,
+                          true);
+    }
 }
 
 void

@@ -46,7 +46,10 @@ test_a_replica_takes_over(void)
     T_FALSE(box_view(box, OWNER).handing_over);
     T_STR_EQ(box_command(box, (size_t)owner, "GET x"), "$4\r\nlast\r\n");
     T_TRUE(g_str_has_prefix(box_command(box, OWNER, "GET x"), "-MOVED"));
-    T_EQ(leave(box, OWNER), ORR_REFUSED); /* it is a replica now */
+    T_EQ(leave(box, OWNER), ORR_OK); /* As a replica, it waits only for its primary's answer. */
+    box_run(box, ORR_NS_PER_S / 20);
+    T_FALSE(box_view(box, OWNER).handing_over);
+    T_EQ(box_trace_count(box, "stops with writes"), 0);
     box_kill(box, OWNER);
     box_run(box, 10 * ORR_NS_PER_S);
     T_EQ(box_owner(box, SLOT), owner);
@@ -261,10 +264,11 @@ test_the_last_copy_warns_if_nobody_can_take_it(void)
     T_STR_EQ(box_command(box, OWNER, "SET x last"), "+OK\r\n");
     box_run(box, ORR_NS_PER_S);
     box_kill(box, OWNER);
+
+    (void)leave(box, 5);
     box_run(box, ORR_NS_PER_S / 10);
 
-    T_EQ(leave(box, 5), ORR_REFUSED);
-
+    T_FALSE(box_view(box, 5).handing_over);
     T_EQ(box_trace_count(box, "stops with writes"), 1);
     box_free(box);
 }
