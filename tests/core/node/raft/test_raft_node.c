@@ -341,6 +341,7 @@ test_restarted_voters_wait_for_the_old_lease(void)
 {
     Box *box = running(1, 2);
 
+    T_STR_EQ(ask(box, 0, "SET k v"), "+OK\r\n");
     box->nodes[0].silent = true;
     restart_with(box, 1, ORR_COORDINATION_RAFT);
     restart_with(box, 2, ORR_COORDINATION_RAFT);
