@@ -51,7 +51,9 @@ look_at_replicas(const OrrNode *node)
             continue;
         }
         result.following++;
-        if (orr_member_answers(member)) { /* Otherwise it may not get the stream. */
+        if (view.copying) { /* A full copy on a slow link holds up all answers. */
+            result.heard_ns = node->now.mono_ns;
+        } else if (orr_member_answers(member)) { /* Otherwise it may not get the stream. */
             result.heard_ns = MAX(result.heard_ns, view.heard_ns);
         }
         if (result.ready == NULL && !view.copying &&
