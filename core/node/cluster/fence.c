@@ -151,14 +151,13 @@ fuller_mate(const OrrNode *node)
 }
 
 /* The consent of a primary replaces the voters' comparison of the replicas. So a restarted
- * primary waits as long as they would. */
+ * primary compares them itself. */
 bool
 orr_node_expects_fuller_asker(const OrrNode *node, const OrrMember *asker)
 {
     uint64_t offset = MAX(asker->offset, node->role.behind_offset);
 
-    if (orr_node_may_lose_data(node) || node->now.mono_ns - node->context.boot_ns >=
-                                            2 * node->config.settings.node_timeout_ns) {
+    if (orr_node_may_lose_data(node)) {
         return false;
     }
     for (const OrrMember *mate = asker->shard->mates; mate != NULL; mate = mate->next_mate) {
