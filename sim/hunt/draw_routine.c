@@ -74,9 +74,12 @@ static const SimHuntRow removals[] = {
 
 #define SET_TIMEOUT "admin any CONFIG SET cluster-node-timeout "
 
-/* With rare heartbeats, the replicas know less of each other. */
+/* With rare heartbeats, the nodes know less of each other. A slow disk delays the fuller
+ * replica. */
 static const SimHuntRow timeouts[] = {
     {1, SET_TIMEOUT "{first-timeout}", HUNT_TUNABLE, HUNT_OLD_NODES, 0, NULL},
+    {3, SET_TIMEOUT "5000; disk slow {leavers} except {leaver} sync 600ms  for 5s",
+     HUNT_TUNABLE, HUNT_OLD_NODES, HUNT_SLOW_DISK, SET_TIMEOUT "{first-timeout}"},
     {3, SET_TIMEOUT "{3000|5000}", HUNT_TUNABLE, HUNT_OLD_NODES, 0,
      SET_TIMEOUT "{first-timeout}"},
     {0},
@@ -89,8 +92,8 @@ static const SimHuntRow write_pauses[] = {
 
 static const SimHuntRow failures[] = {
     {4, "{kill|stop} {node}  restart after {{election}|{outage}|0ms..500ms}", 0, 0, 0, NULL},
-    {2, "power off {node}  restart after {{election}|{outage}|0ms..500ms}", 0, 0, HUNT_POWER,
-     NULL},
+    {3, "power off {node}  restart after {{election}|{outage}|0ms..500ms|0ms..500ms}", 0, 0,
+     HUNT_POWER, NULL},
     {0},
 };
 
@@ -157,11 +160,12 @@ draw_election_beside_lag(Timeline *self)
 {
     SimDraw *draw = self->draw;
     unsigned at_ms = 2 * FIRST_MS + sim_templates_below(&draw->templates, 1500);
+    unsigned lag_ms = 50 + sim_draw_span_ms(draw, 1500);
 
     sim_draw_aim_at(draw, draw->leaver_shard);
     sim_draw_from(self, timeouts, "any", FIRST_MS / 10, 0);
-    sim_draw_from(self, long_lags, "{leaver}", at_ms - 100 - sim_draw_span_ms(draw, 1500),
-                  4000);
+    sim_draw_from(self, long_lags, "{leaver}", at_ms - lag_ms,
+                  lag_ms + sim_templates_number(&draw->templates, "{300|4000}"));
     sim_draw_from(self, write_pauses, "{leaver-mate}", at_ms, 0);
     sim_draw_from(self, failures, "{leaver-mate}", at_ms + 80 + sim_draw_span_ms(draw, 200), 0);
     draw->settle_ms = at_ms + 6000 + 8 * draw->timeout_ms;
