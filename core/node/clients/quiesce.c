@@ -226,8 +226,8 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
         }
     } else if (!may_write && has_answered && answer == ORR_QUIESCE_UNDER_WAY &&
                !orr_copies_is_last_member(member)) {
-        answer =
-            ORR_QUIESCE_LAST_COPY; /* No other member has told the replica that it stays. */
+        /* No other member has told the replica that it stays. */
+        answer = ORR_QUIESCE_LAST_COPY;
     }
     if (!waits_or_refuses(context, answer)) {
         if (!may_write || !ignores_question(node, client, member)) {

@@ -187,8 +187,8 @@ refuses_for_fuller_replica(OrrCommandContext *context)
 }
 
 /* The voters may still reach a primary that this node does not hear. TAKEOVER is meant for such
- * a primary, so only one that is heard counts then. It does not wait for the rest of a first
- * copy. */
+ * a primary, so only one that is heard counts then. TAKEOVER also drops the part of a first
+ * copy that has yet to arrive. */
 static bool
 would_empty_living_primary(const OrrNode *node, bool takes_over)
 {

@@ -308,7 +308,22 @@ test_warns_of_the_last_copy(void)
     }
 }
 
+static void
+test_warns_if_the_primary_has_just_fallen_silent(void)
+{
+    Box *box = cluster(ORR_APPENDFSYNC_ALWAYS);
+
+    box_cut(box, REPLICA, OWNER, true);
+    box_cut(box, REPLICA, 0, true);
+    box_cut(box, REPLICA, 1, true);
+    box->nodes[OWNER].silent = true;
+    T_STR_EQ(box_ask(box, REPLICA, "CLUSTER RESET"), "+OK\r\n");
+    T_TRUE(box_traced(box, "may be the last copy"));
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_warns_if_the_primary_has_just_fallen_silent),
     TEST(test_warns_of_the_last_copy),
     TEST(test_ends_at_each_write),
     TEST(test_lives_on),
