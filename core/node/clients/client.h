@@ -250,7 +250,6 @@ bool orr_client_reports_failover(OrrNode *node, OrrClient *client);
 /* Answers WAIT. */
 void orr_client_report_copies(OrrNode *node, OrrClient *client, uint32_t copies);
 
-void orr_clients_pause(OrrNode *node, OrrTime until, bool writes_only);
 void orr_clients_unpause(OrrNode *node);
 
 /* client_owed.c */

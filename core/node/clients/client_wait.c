@@ -92,16 +92,6 @@ orr_client_report_copies(OrrNode *node, OrrClient *client, uint32_t copies)
 /* Pauses */
 
 void
-orr_clients_pause(OrrNode *node, OrrTime until, bool writes_only)
-{
-    bool paused = node->now.mono_ns < node->data.paused_until;
-
-    node->clients.pause_writes_only =
-        writes_only && (!paused || node->clients.pause_writes_only);
-    node->data.paused_until = paused ? MAX(node->data.paused_until, until) : until;
-}
-
-void
 orr_clients_unpause(OrrNode *node)
 {
     node->data.paused_until = 0;

@@ -105,7 +105,7 @@ prepare_to_leave(OrrNode *node)
         node->leaving.quiesced_at = node->now.mono_ns;
     }
     node->leaving.quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
-    orr_clients_pause(node, node->leaving.quiesced_until, true);
+    orr_node_pause_clients(node, node->leaving.quiesced_until, true);
     return pass_on_writes(node);
 }
 
@@ -135,7 +135,7 @@ orr_quiesce_end_operator_pauses(OrrNode *node)
 
     orr_clients_unpause(node);
     if (is_paused) {
-        orr_clients_pause(node, until, true);
+        orr_node_pause_clients(node, until, true);
     }
 }
 

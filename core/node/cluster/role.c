@@ -9,7 +9,6 @@
 #include "membership/staleness.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
-#include "node/clients/client.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 
@@ -171,8 +170,8 @@ orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
     node->role.renewing_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
     /* A stopping replica is elected only to hand over. New writes might reach no successor. */
     if (node->leaving.until != 0 && node->leaving.is_replica && node->era.kind->streams) {
-        orr_clients_pause(node, node->now.mono_ns + node->config.settings.node_timeout_ns,
-                          true);
+        orr_node_pause_clients(node, node->now.mono_ns + node->config.settings.node_timeout_ns,
+                               true);
     }
 }
 

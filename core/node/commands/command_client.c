@@ -158,7 +158,7 @@ run_pause(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR timeout is negative");
         return;
     }
-    orr_clients_pause(node, node->now.mono_ns + timeout_ms * ORR_NS_PER_MS, writes_only);
+    orr_node_pause_clients(node, node->now.mono_ns + timeout_ms * ORR_NS_PER_MS, writes_only);
     orr_reply_ok(context->reply);
 }
 

@@ -137,6 +137,16 @@ on_behind(void *context, const OrrId *replica, uint64_t offset)
 }
 
 void
+orr_node_pause_clients(OrrNode *node, OrrTime until, bool writes_only)
+{
+    bool paused = node->now.mono_ns < node->data.paused_until;
+
+    node->clients.pause_writes_only =
+        writes_only && (!paused || node->clients.pause_writes_only);
+    node->data.paused_until = paused ? MAX(node->data.paused_until, until) : until;
+}
+
+void
 orr_node_new_replication(OrrNode *node)
 {
     OrrReplicationConfig config = {

@@ -120,6 +120,8 @@ void orr_node_retry_log(OrrNode *node, OrrEffects *out);
 void orr_node_data_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_data_deadline(const OrrNode *node);
 void orr_node_new_replication(OrrNode *node);
+/* Holds up the commands of clients, or only their writes, and also expiry and eviction. */
+void orr_node_pause_clients(OrrNode *node, OrrTime until, bool writes_only);
 void orr_node_sync_data_view(OrrNode *node);
 /* Begins a snapshot, and a new generation of the log. False: one is being written. */
 bool orr_node_save(OrrNode *node, OrrEffects *out);
