@@ -594,8 +594,11 @@ follow_force(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
         host->is_forced &= view->role == ORR_ROLE_REPLICA
                                ? host->model->world->now_ns < host->forced_until_ns
                                : host->is_forgotten || has_mate_of_older_epoch(host, view);
-    } else if (host->is_forced && view->serving) {
+    } else if (view->serving && (host->is_forced ||
+                                 (host->host->config.settings.unsafe_promotion &&
+                                  view->shard_epoch > MAX(shard->epoch, host->unsafe_epoch)))) {
         sim_model_risk_shard(host, &view->shard);
+        host->unsafe_epoch = view->shard_epoch;
         host->is_forced = false;
     }
 }

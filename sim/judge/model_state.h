@@ -261,6 +261,7 @@ typedef struct ModelHost {
     int64_t clock_ms;    /* its cluster clock in its last step */
     uint64_t rebuilds;   /* that its process had finished at the last look */
     OrrTime forced_until_ns; /* Under lww, that command counts until this time. */
+    uint64_t unsafe_epoch;   /* `unsafe-promotion` let it win this epoch with an earlier era. */
     OrrTime gap_ns;          /* when it last called its ledger incomplete; or -1 */
     GArray *progress;        /* of ModelProgress, in order of time */
     guint marked;            /* writes that were compared with its progress */
