@@ -17,8 +17,8 @@ uint32_t orr_replica_rank(const OrrContext *context);
 /* Returns the time since this node has heard the primary of that shard, or since it started. */
 OrrTime orr_primary_silence_ns(const OrrContext *context, OrrTime now_ns,
                                const OrrShard *shard);
-/* Returns how far data go in the shard's present history. What a node wrote or copied before
- * the present owner's time, and beyond its beginning, belongs to no history that goes on. */
+/* Returns how far data go in the shard's present history. Data of an earlier primary count
+ * only up to the offset at which the present primary took over. */
 uint64_t orr_useful_offset(const OrrShard *shard, uint64_t data_epoch, uint64_t offset);
 /* Returns this node's primary if its setting `voters` differs, or NULL. This node's voters have
  * not granted that primary's lease, so they can replace it only with its consent. */

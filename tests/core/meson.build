@@ -133,6 +133,7 @@ core_tests = {
     'map',
   ],
   'node/raft': [
+    'raft_entries',
     'raft_lost',
     'raft_node',
   ],

@@ -41,6 +41,18 @@ running(size_t primaries, size_t replicas)
     return box;
 }
 
+static inline size_t
+find_leader(Box *box)
+{
+    size_t i = 0;
+
+    while (i < box->count && (box->nodes[i].node == NULL || !box_view(box, i).log_leader)) {
+        i++;
+    }
+    T_REQUIRE(i < box->count);
+    return i;
+}
+
 static inline const char *
 ask(Box *box, size_t index, const char *line)
 {
