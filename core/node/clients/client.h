@@ -126,6 +126,7 @@ typedef struct OrrClient {
     /* The subject of its FORGET has given this answer in the wait with this end. */
     OrrTime quiesced_in;
     OrrQuiescence quiescence;
+    OrrId awaited;            /* That answer named this member as its cause. */
     OrrTime quiesce_asked_at; /* Its FORGET first asked the subject at this time. */
     bool wait_refused;        /* CLIENT UNBLOCK ERROR */
     uint32_t wait_replicas;

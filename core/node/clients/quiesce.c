@@ -6,7 +6,8 @@
  * as long as any may. Each request pauses the subject's writes. The pause ends by itself,
  * because the command may fail.
  *
- * Both messages name the client in `number`, and its wait in `version`. */
+ * Both messages name the client in `number`, and its wait in `version`. The body of the answer
+ * can be the id of a member for which the subject waits. */
 #include "node/clients/quiesce.h"
 
 #include "membership/tell.h"
@@ -14,10 +15,6 @@
 #include "node/data/copies.h"
 
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
-#define ERROR_LAST_COPY                                                                        \
-    "TRYAGAIN That could give up data that remaining members of the shard lack. Nothing "      \
-    "has changed: try again later, or first forget the members that are gone for good"
-
 #define ERROR_UNANSWERED                                                                       \
     "TRYAGAIN That node runs and may have writes that its shard lacks, but its connection "    \
     "does not answer. Nothing has changed: try again later, or stop it first"
@@ -75,6 +72,9 @@ pass_on_writes(OrrNode *node)
             bool can_store =
                 orr_copies_can_store(node, mate) && !orr_member_is_overdue(node, mate);
 
+            if (!may_elect_laggard && (can_store ? sharing != ORR_SHARING_DONE : !lags)) {
+                node->leaving.awaited = mate->id;
+            }
             has_holder |= can_store && sharing == ORR_SHARING_DONE;
             lags |= can_store && sharing == ORR_SHARING_UNDER_WAY;
             may_elect_laggard |= can_store && sharing == ORR_SHARING_UNDER_WAY &&
@@ -95,6 +95,7 @@ pass_on_writes(OrrNode *node)
 static OrrQuiescence
 prepare_to_leave(OrrNode *node)
 {
+    node->leaving.awaited = ORR_ID_NONE;
     if (node->role.forgotten || !orr_node_has_slots_or_moved_keys(node)) {
         return ORR_QUIESCE_DONE;
     }
@@ -151,15 +152,41 @@ orr_quiesce_park(OrrNode *node, OrrClient *client)
     return true;
 }
 
+/* A replica waits for its primary. Any other member has said for whom it waits. */
+static void
+refuse(OrrCommandContext *context, const OrrMember *subject, const OrrId *awaited)
+{
+    const OrrNode *node = orr_command_node(context);
+    const OrrMember *cause = orr_members_find(node->context.members, awaited);
+    g_autoptr(GString) text = g_string_new(
+        "TRYAGAIN That could give up data that remaining members of the shard lack. Nothing "
+        "has changed: try again later, or first forget the members that are gone for good");
+
+    if (cause == NULL) {
+        cause = orr_members_primary_of(node->context.members, subject->shard);
+    }
+    if (cause != NULL && cause != subject) {
+        char id[ORR_ID_HEX_SIZE + 1];
+        char ip[ORR_ADDRESS_TEXT_SIZE];
+
+        orr_id_format(&cause->id, id);
+        orr_address_format_ip(&cause->address, ip);
+        g_string_append_printf(text, ". The command waits for %s at %s:%u", id, ip,
+                               cause->address.port);
+    }
+    orr_reply_error(context->reply, text->str);
+}
+
 static bool
-waits_or_refuses(OrrCommandContext *context, OrrQuiescence quiescence)
+waits_or_refuses(OrrCommandContext *context, OrrQuiescence quiescence, const OrrMember *subject,
+                 const OrrId *awaited)
 {
     if (quiescence != ORR_QUIESCE_DONE &&
         orr_quiesce_park(orr_command_node(context), orr_command_client(context))) {
         return true;
     }
     if (quiescence == ORR_QUIESCE_LAST_COPY) {
-        orr_reply_error(context->reply, ERROR_LAST_COPY);
+        refuse(context, subject, awaited);
     }
     return quiescence == ORR_QUIESCE_LAST_COPY;
 }
@@ -229,7 +256,7 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
         /* No other member has told the replica that it stays. */
         answer = ORR_QUIESCE_LAST_COPY;
     }
-    if (!waits_or_refuses(context, answer)) {
+    if (!waits_or_refuses(context, answer, member, &client->awaited)) {
         if (!may_write || !ignores_question(node, client, member)) {
             return false;
         }
@@ -257,7 +284,7 @@ orr_quiesce_before_replicate(OrrCommandContext *context)
         (!orr_node_is_primary(node) || node->context.offset == 0)) {
         own = ORR_QUIESCE_UNDER_WAY;
     }
-    return waits_or_refuses(context, own);
+    return waits_or_refuses(context, own, orr_node_self(node), &node->leaving.awaited);
 }
 
 /* True if other members remain, but none of them may have the data of this replica. */
@@ -279,16 +306,22 @@ orr_quiesce_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *message
     if ((wait->flags & ORR_QUIESCE_ASKS_MATE) != 0) {
         orr_departure_on_message(node, peer, message);
     } else if (message->type == ORR_MESSAGE_QUIESCE) {
-        OrrQuiescence own =
-            is_needed_as_copy(node) ? ORR_QUIESCE_LAST_COPY : orr_quiesce_self(node);
+        OrrMove answer = {
+            .number = wait->number, .version = wait->version, .verdict = ORR_QUIESCE_LAST_COPY};
 
-        send(node, peer, ORR_MESSAGE_QUIESCED,
-             (OrrMove){
-                 .number = wait->number, .version = wait->version, .verdict = (uint8_t)own});
+        if (!is_needed_as_copy(node)) {
+            answer.verdict = (uint8_t)orr_quiesce_self(node);
+            answer.body = orr_bytes(node->leaving.awaited.bytes, ORR_ID_SIZE);
+        }
+        send(node, peer, ORR_MESSAGE_QUIESCED, answer);
     } else if (client != NULL && (uint64_t)client->park_until == wait->version &&
                wait->verdict <= ORR_QUIESCE_LAST_COPY) {
         client->quiesced_in = client->park_until;
         client->quiescence = (OrrQuiescence)wait->verdict;
+        client->awaited = ORR_ID_NONE;
+        if (wait->body.size == ORR_ID_SIZE) {
+            memcpy(client->awaited.bytes, wait->body.data, ORR_ID_SIZE);
+        }
         if (wait->verdict == ORR_QUIESCE_DONE) {
             orr_node_unpark(node);
         }

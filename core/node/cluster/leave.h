@@ -30,6 +30,7 @@ typedef struct OrrLeaving {
     bool is_replica;        /* The node has been no primary since it began to leave. */
     OrrTime quiesced_until; /* A pause of the clients with this end is that of quiesce.c. */
     OrrTime quiesced_at;    /* That pause began then. */
+    OrrId awaited;          /* This member last kept the node from leaving its shard. */
     bool has_passed_on;     /* Other members of lww have all writes from before that pause. */
     /* Until then a forgotten node may yet hear that the other members have left with it. */
     OrrTime watches_copies_until;

@@ -153,7 +153,42 @@ test_a_forgotten_node_admits_no_new_one(void)
     box_free(box);
 }
 
+/* Shard 0 has the nodes 0, 3 and 4. The link from 0 to one of its replicas is cut. */
+static void
+test_a_refusal_names_the_member_that_is_awaited(void)
+{
+    for (size_t lagging = 3; lagging <= 4; lagging++) {
+        OrrSettings settings = orr_settings_default();
+        char id[ORR_ID_HEX_SIZE + 1];
+        Box *box;
+
+        settings.node_timeout_ns = 15 * ORR_NS_PER_S;
+        box = box_new(3, 2, &settings);
+        box_boot_all(box);
+        box_run(box, 20 * ORR_NS_PER_S);
+        T_STR_EQ(box_ask(box, 0, "SET b 1"), "+OK\r\n");
+        box_run(box, ORR_NS_PER_S);
+        box_cut(box, 0, lagging, false);
+        T_STR_EQ(box_ask(box, 0, "SET b 2"), "+OK\r\n");
+
+        orr_id_format(&box->nodes[lagging].config.id, id);
+        (void)forget(box, 1, 0);
+        box_run(box, 3 * ORR_NS_PER_S);
+        T_TRUE(g_str_has_prefix(box->reply->str, "-TRYAGAIN"));
+        T_TRUE(strstr(box->reply->str, id) != NULL);
+
+        box_kill(box, 0);
+        orr_id_format(&box->nodes[0].config.id, id);
+        (void)forget(box, 1, 7 - lagging);
+        box_run(box, 3 * ORR_NS_PER_S);
+        T_TRUE(g_str_has_prefix(box->reply->str, "-TRYAGAIN"));
+        T_TRUE(strstr(box->reply->str, id) != NULL);
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_a_refusal_names_the_member_that_is_awaited),
     TEST(test_a_forgotten_node_admits_no_new_one),
     TEST(test_forget_answers_when_it_is_stored),
     TEST(test_forget_says_that_the_disk_has_failed),
