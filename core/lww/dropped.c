@@ -132,7 +132,11 @@ orr_lww_assume_dropped(OrrLww *self, const Marks *floor)
     Mark now = present_mark(self);
 
     for (guint i = 0; i < floor->len; i++) {
-        self->dropped.until = MAX(self->dropped.until, MIN(orr_marks_at(floor, i)->mark, now));
+        const MarkOf *entry = orr_marks_at(floor, i);
+
+        if (!orr_id_is_none(&entry->node)) { /* An import has no deletes. */
+            self->dropped.until = MAX(self->dropped.until, MIN(entry->mark, now));
+        }
     }
 }
 

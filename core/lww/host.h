@@ -199,7 +199,8 @@ OrrStatus orr_lww_remove_old_parts(OrrLww *lww, OrrNow now, OrrBytes seen,
                                    OrrKeyspaceCursor *cursor);
 
 /* Before the start: the imported data are those of a log up to `offset`. A member that has
- * imported less of it is rebuilt, since it may have keys that the rest deletes. */
-void orr_lww_set_import_end(OrrLww *lww, uint64_t offset);
+ * imported less of it is rebuilt, since it may have keys that the rest deletes. `version`
+ * is the greatest one in that log. */
+void orr_lww_set_import_end(OrrLww *lww, uint64_t offset, OrrVersion version);
 
 #endif

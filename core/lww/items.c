@@ -563,7 +563,9 @@ orr_lww_import(OrrLww *lww, const OrrRecord *record)
                   .kind = ORR_WRITE_STRING,
                   .expire_ms = is_field ? record->field_expire_ms : record->expire_ms,
                   .bytes = record->value}};
-    OrrVersioned head = {.expiry = {{.wall_ms = 1}, record->expire_ms}};
+    OrrVersion expire_version = is_field ? record->expire_version : record->version;
+    OrrVersioned head = {
+        .expiry = {{.wall_ms = 1, .incarnation = expire_version}, record->expire_ms}};
 
     if (!(is_field || is_whole || record->kind == ORR_RECORD_EXPIRE) ||
         record->slot >= ORR_SLOT_COUNT || orr_record_is_in_pieces(record) ||
@@ -592,14 +594,15 @@ orr_lww_import(OrrLww *lww, const OrrRecord *record)
     return ORR_OK;
 }
 
-/* The entry is that of no operation: imported items have incarnation 0 in a vector. */
 void
-orr_lww_set_import_end(OrrLww *lww, uint64_t offset)
+orr_lww_set_import_end(OrrLww *lww, uint64_t offset, OrrVersion version)
 {
-    MarkOf end = {.incarnation = 1, .mark = offset};
+    MarkOf end = {.incarnation = MARKS_IMPORT_END, .mark = offset};
 
     orr_marks_raise(lww->seen, end);
     orr_marks_raise(lww->floor, end);
+    end.incarnation += MIN(version, UINT64_MAX / 4); /* The encoding doubles an incarnation. */
+    orr_marks_raise(lww->seen, end);
 }
 
 static void

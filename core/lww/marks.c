@@ -49,12 +49,34 @@ orr_marks_imply(const Marks *marks, const MarkOf *entry)
     return entry->mark == 0 || reach(marks, entry) >= entry->mark;
 }
 
+/* Earlier releases tell no version, so their imports stand for all imported items. */
+static bool
+is_of_longer_import(const Marks *marks, const OrrStamp *stamp)
+{
+    MarkOf longest = {};
+
+    if (!orr_id_is_none(&stamp->node)) {
+        return false;
+    }
+    for (guint i = 0; i < marks->len; i++) {
+        const MarkOf *entry = orr_marks_at(marks, i);
+
+        if (orr_id_is_none(&entry->node) && entry->incarnation >= MARKS_IMPORT_END &&
+            (entry->mark != longest.mark ? entry->mark > longest.mark
+                                         : entry->incarnation > longest.incarnation)) {
+            longest = *entry;
+        }
+    }
+    return longest.incarnation > MARKS_IMPORT_END &&
+           stamp->incarnation > longest.incarnation - MARKS_IMPORT_END;
+}
+
 bool
 orr_marks_have(const Marks *marks, const OrrStamp *stamp)
 {
     MarkOf entry = orr_marks_entry(stamp);
 
-    return orr_marks_imply(marks, &entry);
+    return orr_marks_imply(marks, &entry) && !is_of_longer_import(marks, stamp);
 }
 
 /* As orr_marks_imply(), but the search begins at `*at` and leaves it at the entry that it has

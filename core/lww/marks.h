@@ -44,6 +44,12 @@ typedef struct MarkOf {
     Mark mark;
 } MarkOf;
 
+/* Entries without a node describe the import of an async log. Incarnation 0 stands for all
+ * imported items. The mark of MARKS_IMPORT_END is the length of the longest imported log. An
+ * entry with a later incarnation has such a length, too, and adds the greatest version in that
+ * log to MARKS_IMPORT_END. */
+#define MARKS_IMPORT_END 1u
+
 /* A vector has about two entries for each node that has ever written. Bytes with more than
  * this are malformed; writers.h keeps vectors shorter. */
 #define MARKS_MAX 8192u

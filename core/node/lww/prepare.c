@@ -26,6 +26,7 @@ struct OrrLwwCopy {
     OrrKeyspaceCursor cursor;
     OrrTime step_at;
     bool flushed;
+    bool is_spread; /* The cursor then tells no version of a hash's expiry. */
     GByteArray *written;
     /* Not empty: the name of a value that is too large. There is no machine until it fits. */
     GByteArray *too_large;
@@ -87,12 +88,14 @@ look_up(const OrrLwwCopy *self, const OrrRecord *name)
     }
     record.kind = value.type == ORR_KEY_STRING ? ORR_RECORD_STRING : ORR_RECORD_EXPIRE;
     record.expire_ms = value.expire_ms;
+    record.version = self->is_spread ? 0 : value.version;
     if (value.type == ORR_KEY_HASH && is_of_field(name)) {
         bool found = orr_keyspace_get_field(self->source, name->slot, name->key, name->field,
                                             ORR_ANY_TIME, &value) == ORR_OK;
 
         record.kind = found ? ORR_RECORD_HASH_FIELD : ORR_RECORD_DELETE_FIELD;
         record.field = name->field;
+        record.expire_version = record.version;
         record.field_expire_ms = found ? value.field_expire_ms : ORR_EXPIRE_NEVER;
     }
     if (record.kind == ORR_RECORD_STRING || record.kind == ORR_RECORD_HASH_FIELD) {
@@ -199,6 +202,7 @@ copy_new(OrrNode *node)
     self->machine = orr_node_lww_new_machine(node);
     orr_lww_share_with(self->machine, &node->keyspace);
     self->source = node->keyspace;
+    self->is_spread = node->config.settings.hash_slot_by != ORR_HASH_SLOT_BY_KEY;
     self->shard = orr_node_lww_shard(node);
     self->cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
     self->written = g_byte_array_new();

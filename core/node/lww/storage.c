@@ -250,6 +250,7 @@ static bool
 to_lww(OrrNode *node)
 {
     OrrKeyspaceCursor all = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
+    OrrVersion version = orr_keyspace_version(node->keyspace);
     OrrLww *prepared = orr_prepare_take(node);
     OrrConflicts *kept = g_steal_pointer(&node->lww.inside->conflicts.kept);
 
@@ -266,7 +267,7 @@ to_lww(OrrNode *node)
         orr_lww_share_with(node->lww.machine, &node->keyspace);
     }
     if (!node->lww.inside->filling) {
-        orr_lww_set_import_end(node->lww.machine, import_end(node));
+        orr_lww_set_import_end(node->lww.machine, import_end(node), version);
     }
     node->lww.inside->has_proposed = false;
     forget_stream(node);
