@@ -171,12 +171,12 @@ refuses_for_fuller_replica(OrrCommandContext *context)
     char text[192];
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (node->context.offset == 0 && mate != self && mate->offset > 0 &&
-            !orr_member_is_primary(mate) && orr_member_counts(mate) &&
-            orr_member_answers(mate)) {
+        if ((node->context.offset == 0 || node->emptied.is_catching_up) && mate != self &&
+            mate->offset > node->context.offset && !orr_member_is_primary(mate) &&
+            orr_member_counts(mate) && orr_member_answers(mate)) {
             orr_id_format(&mate->id, id);
             g_snprintf(text, sizeof text,
-                       "ERR This node has no data, and replica %s has. Send the command there, "
+                       "ERR This node lacks data that replica %s has. Send the command there, "
                        "or stop that replica first",
                        id);
             orr_reply_error(context->reply, text);
@@ -187,8 +187,8 @@ refuses_for_fuller_replica(OrrCommandContext *context)
 }
 
 /* The voters may still reach a primary that this node does not hear. TAKEOVER is meant for such
- * a primary, so only one that is heard counts then. TAKEOVER also drops the part of a first
- * copy that has yet to arrive. */
+ * a primary, so only one that is heard counts then. Both commands also drop the part of a
+ * first copy that has yet to arrive, and a restarted node cannot tell whether it has all. */
 static bool
 would_empty_living_primary(const OrrNode *node, bool takes_over)
 {
@@ -199,8 +199,9 @@ would_empty_living_primary(const OrrNode *node, bool takes_over)
         primary->shard->slot_count == 0 || primary->state != ORR_MEMBER_ALIVE) {
         return false;
     }
-    if (takes_over) {
-        return (node->context.offset == 0 || node->emptied.is_catching_up) &&
+    if (takes_over || node->context.offset > 0) {
+        return (node->context.offset == 0 || node->emptied.is_catching_up ||
+                (takes_over && node->context.in_sync_ns < 0)) &&
                primary->offset > node->context.offset && orr_member_is_in_reach(primary);
     }
     return node->context.offset == 0 && (primary->pulse_at == 0 || primary->offset > 0);
