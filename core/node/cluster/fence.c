@@ -151,13 +151,15 @@ fuller_mate(const OrrNode *node)
 }
 
 /* The consent of a primary replaces the voters' comparison of the replicas. So a restarted
- * primary compares them itself. */
+ * primary compares them itself. The wait has a limit, because a replica may answer probes while
+ * its connections are blocked. */
 bool
 orr_node_expects_fuller_asker(const OrrNode *node, const OrrMember *asker)
 {
     uint64_t offset = MAX(asker->offset, node->role.behind_offset);
 
-    if (orr_node_may_lose_data(node)) {
+    if (orr_node_may_lose_data(node) || node->now.mono_ns - node->context.boot_ns >=
+                                            orr_replica_validity_ns(&node->config.settings)) {
         return false;
     }
     for (const OrrMember *mate = asker->shard->mates; mate != NULL; mate = mate->next_mate) {
