@@ -155,6 +155,7 @@ settle(OrrNode *node, OrrEffects *out)
     }
     orr_node_sync_data_view(node);
     context->awaits_fuller_replica = orr_node_awaits_fuller_replica(node);
+    context->lacks_successor = orr_node_lacks_successor(node);
     context->is_forgotten = node->role.forgotten;
     context->knows_minority = orr_node_knows_minority(node);
 

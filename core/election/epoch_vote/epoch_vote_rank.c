@@ -22,7 +22,7 @@ orr_epoch_vote_standing(const EpochVote *self)
     if (me->shard->slot_count == 0 && !context->moves_keys) {
         return ORR_STANDING_NO_SLOTS;
     }
-    if (!context->settings->failover) {
+    if (!context->settings->failover || context->lacks_successor) {
         return ORR_STANDING_SWITCHED_OFF;
     }
     if (orr_primary_with_other_voters(context) != NULL) {

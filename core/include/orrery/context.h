@@ -111,6 +111,7 @@ typedef struct OrrContext {
      * node has yet to store a change of its own there. Version 0: there is none. */
     OrrSlotsRecord unsaved_claims;
     bool has_unsaved_offset; /* Its answer to a probe has OrrPulse.has_unsaved_offset. */
+    bool lacks_successor;    /* This replica is stopping, and could hand over to nobody. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -124,9 +124,11 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
             orr_node_send_handover(node, ORR_MESSAGE_HANDOVER_READY, peer, out);
         }
     } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
-        /* This node may have lost data since the primary got its last acknowledgement. */
-        if (!node->context.loading && !node->data.disk_failed && node->leaving.until == 0 &&
-            node->context.offset >= handover->offset &&
+        /* This node may have lost data since the primary got its last acknowledgement. A
+         * stopping node takes over only to pass on writes that the primary has lost. */
+        if (!node->context.loading && !node->data.disk_failed &&
+            (node->leaving.until == 0 ? node->context.offset >= handover->offset
+                                      : node->context.offset > handover->offset) &&
             ((handover->offset > 0 && !node->emptied.is_catching_up) ||
              orr_node_defers_to(node) == NULL)) {
             stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,

@@ -176,12 +176,13 @@ orr_node_awaits_voters(OrrNode *node, OrrEffects *out)
     return waits;
 }
 
+/* Only a member that has answered since that time counts. */
 static bool
-has_mate_that_can_store(const OrrNode *node)
+has_mate_that_can_store(const OrrNode *node, OrrTime since_ns)
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (orr_copies_can_store(node, mate)) {
+        if (orr_copies_can_store(node, mate) && mate->probe.answered >= since_ns) {
             return true;
         }
     }
@@ -192,7 +193,7 @@ has_mate_that_can_store(const OrrNode *node)
 static bool
 has_sole_copy_in_memory(const OrrNode *node)
 {
-    return !has_mate_that_can_store(node) && orr_node_lacks_log(node);
+    return !has_mate_that_can_store(node, 0) && orr_node_lacks_log(node);
 }
 
 bool
@@ -210,16 +211,26 @@ may_have_last_writes(const OrrNode *node)
            orr_copies_may_be_last(node, node->leaving.began_at);
 }
 
-/* The primary may just have died. This replica can then win the election, and hand over to
- * another one as any primary does. */
+/* The primary may just have died, or have lost data. This replica can then take over, and hand
+ * over to another member as any primary does. A silent member may return in time. */
 static bool
 waits_for_other_copy(const OrrNode *node)
 {
-    const OrrMember *primary =
-        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_copies_is_copy(node, mate) && mate->probe.refused_since == 0 &&
+            !mate->probe.disk_failed) {
+            return may_have_last_writes(node);
+        }
+    }
+    return false;
+}
 
-    return (primary == NULL || primary->probe.answered < node->leaving.began_at) &&
-           has_mate_that_can_store(node) && may_have_last_writes(node);
+bool
+orr_node_lacks_successor(const OrrNode *node)
+{
+    return node->leaving.until != 0 && node->era.kind->streams &&
+           !has_mate_that_can_store(node, node->leaving.began_at);
 }
 
 static bool

@@ -207,7 +207,7 @@ judge_standing(const OrrNode *node)
         !(node->config.slot_range_count > 0 && replaces_forgotten_primary(node))) {
         return ORR_STANDING_NO_SLOTS;
     }
-    if (!context->settings->failover) {
+    if (!context->settings->failover || context->lacks_successor) {
         return ORR_STANDING_SWITCHED_OFF;
     }
     /* It could win, but would never apply that entry, or would return to its former shard. */
