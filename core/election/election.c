@@ -35,6 +35,7 @@ static const char *const STANDING_NAMES[ORR_STANDINGS] = {
     [ORR_STANDING_NO_QUORUM] = "no majority of the voters answers it",
     [ORR_STANDING_DISK_FAILED] = "its disk takes no writes",
     [ORR_STANDING_OTHER_VOTERS] = "its primary has another setting `voters`",
+    [ORR_STANDING_NO_SUCCESSOR] = "it is stopping, and no successor answers",
 };
 
 const char *

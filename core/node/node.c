@@ -155,7 +155,10 @@ settle(OrrNode *node, OrrEffects *out)
     }
     orr_node_sync_data_view(node);
     context->awaits_fuller_replica = orr_node_awaits_fuller_replica(node);
-    context->lacks_successor = orr_node_lacks_successor(node);
+    if (context->lacks_successor != orr_node_lacks_successor(node)) {
+        context->lacks_successor = !context->lacks_successor;
+        context->members->change += node->leaving.until != 0; /* It may stand now. */
+    }
     context->is_forgotten = node->role.forgotten;
     context->knows_minority = orr_node_knows_minority(node);
 

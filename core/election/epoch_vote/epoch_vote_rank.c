@@ -22,8 +22,11 @@ orr_epoch_vote_standing(const EpochVote *self)
     if (me->shard->slot_count == 0 && !context->moves_keys) {
         return ORR_STANDING_NO_SLOTS;
     }
-    if (!context->settings->failover || context->lacks_successor) {
+    if (!context->settings->failover) {
         return ORR_STANDING_SWITCHED_OFF;
+    }
+    if (context->lacks_successor) {
+        return ORR_STANDING_NO_SUCCESSOR;
     }
     if (orr_primary_with_other_voters(context) != NULL) {
         return ORR_STANDING_OTHER_VOTERS;

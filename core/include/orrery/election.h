@@ -90,6 +90,7 @@ typedef enum OrrStanding {
     ORR_STANDING_DISK_FAILED, /* The replica could not store its election. */
     /* Its primary has another setting `voters`, so its lease may outlast this election. */
     ORR_STANDING_OTHER_VOTERS,
+    ORR_STANDING_NO_SUCCESSOR, /* The replica is stopping, and could hand over to nobody. */
     ORR_STANDINGS,
 } OrrStanding;
 

@@ -5,6 +5,7 @@
 #include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/data/copies.h"
 #include "node/internal.h"
 
 /* An owner that is asked to hand over by force has so long to answer; then the voters ask it.
@@ -100,6 +101,20 @@ orr_node_defers_to(const OrrNode *node)
     return NULL;
 }
 
+/* A replica that has not answered since the request to stop may have more data. */
+static bool
+has_heard_all_replicas(const OrrNode *node)
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_copies_is_copy(node, mate) && !orr_member_is_primary(mate) &&
+            mate->probe.refused_since == 0 && mate->probe.answered < node->leaving.began_at) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void
 orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
 {
@@ -127,8 +142,9 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
         /* This node may have lost data since the primary got its last acknowledgement. A
          * stopping node takes over only to pass on writes that the primary has lost. */
         if (!node->context.loading && !node->data.disk_failed &&
-            (node->leaving.until == 0 ? node->context.offset >= handover->offset
-                                      : node->context.offset > handover->offset) &&
+            (node->leaving.until == 0
+                 ? node->context.offset >= handover->offset
+                 : node->context.offset > handover->offset && has_heard_all_replicas(node)) &&
             ((handover->offset > 0 && !node->emptied.is_catching_up) ||
              orr_node_defers_to(node) == NULL)) {
             stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,

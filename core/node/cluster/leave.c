@@ -11,8 +11,9 @@
 #include "node/data/copies.h"
 #include "node/internal.h"
 
-#define LEAVE_MAX (5 * ORR_NS_PER_S)   /* a process manager does not wait for ever */
-#define ACK_PAUSE (20 * ORR_NS_PER_MS) /* between two looks at how far replicas are */
+#define LEAVE_MAX (5 * ORR_NS_PER_S)      /* a process manager does not wait for ever */
+#define ACK_PAUSE (20 * ORR_NS_PER_MS)    /* between two looks at how far replicas are */
+#define PROBE_AGAIN (250 * ORR_NS_PER_MS) /* A heartbeat may be longer than LEAVE_MAX. */
 
 typedef struct Replicas {
     const OrrMember *ready; /* has everything; or NULL */
@@ -176,13 +177,14 @@ orr_node_awaits_voters(OrrNode *node, OrrEffects *out)
     return waits;
 }
 
-/* Only a member that has answered since that time counts. */
+/* The primary counts only if it has answered since that time. */
 static bool
 has_mate_that_can_store(const OrrNode *node, OrrTime since_ns)
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (orr_copies_can_store(node, mate) && mate->probe.answered >= since_ns) {
+        if (orr_copies_can_store(node, mate) &&
+            (!orr_member_is_primary(mate) || mate->probe.answered >= since_ns)) {
             return true;
         }
     }
@@ -248,7 +250,8 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
         return true;
     }
     if (waits_for_other_copy(node)) {
-        (void)orr_copies_probe(node, node->leaving.began_at);
+        (void)orr_copies_probe(node,
+                               MAX(node->leaving.began_at, node->now.mono_ns - PROBE_AGAIN));
         return true;
     }
     if (!orr_node_has_slots_or_moved_keys(node) || primary == NULL) {

@@ -54,8 +54,8 @@ bool orr_node_has_departed_vote(const OrrNode *node);
 bool orr_node_awaits_voters(OrrNode *node, OrrEffects *out);
 /* A new shard can have keys of an open slot before it owns any slot. */
 bool orr_node_has_slots_or_moved_keys(const OrrNode *node);
-/* True for a stopping node until another member of its shard has answered. Its election would
- * leave the shard without a primary. */
+/* True for a stopping node with no other replica in reach, until its primary answers. Its
+ * election would leave the shard without a primary. */
 bool orr_node_lacks_successor(const OrrNode *node);
 OrrStatus orr_node_on_leave(OrrNode *node, OrrEffects *out);
 void orr_node_leave_time(OrrNode *node, OrrEffects *out);

@@ -39,6 +39,7 @@ orr_restored_begin(OrrNode *node, bool has_files)
     if (orr_node_is_restored(node)) {
         node->context.is_recovering = has_files;
         node->emptied.is_catching_up = true;
+        node->emptied.has_backup = has_files;
         enter(node, has_files ? ORR_RESTORE_ASKS_MAP : ORR_RESTORE_CATCHES_UP);
     }
 }

@@ -161,6 +161,13 @@ knows_nothing_of_shard(const OrrNode *node)
            orr_members_primary_of(node->context.members, shard) == NULL;
 }
 
+/* A restored copy is whole, and may be of a history that the operator wants back. */
+static bool
+has_partial_copy(const OrrNode *node)
+{
+    return node->emptied.is_catching_up && !node->emptied.has_backup;
+}
+
 /* An empty primary would make that replica drop the shard's last copy. */
 static bool
 refuses_for_fuller_replica(OrrCommandContext *context)
@@ -171,7 +178,7 @@ refuses_for_fuller_replica(OrrCommandContext *context)
     char text[192];
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if ((node->context.offset == 0 || node->emptied.is_catching_up) && mate != self &&
+        if ((node->context.offset == 0 || has_partial_copy(node)) && mate != self &&
             mate->offset > node->context.offset && !orr_member_is_primary(mate) &&
             orr_member_counts(mate) && orr_member_answers(mate)) {
             orr_id_format(&mate->id, id);
@@ -200,7 +207,7 @@ would_empty_living_primary(const OrrNode *node, bool takes_over)
         return false;
     }
     if (takes_over || node->context.offset > 0) {
-        return (node->context.offset == 0 || node->emptied.is_catching_up ||
+        return (node->context.offset == 0 || has_partial_copy(node) ||
                 (takes_over && node->context.in_sync_ns < 0)) &&
                primary->offset > node->context.offset && orr_member_is_in_reach(primary);
     }

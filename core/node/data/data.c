@@ -226,6 +226,7 @@ orr_node_change_data(OrrNode *node, OrrEffects *out)
     forget_data(node);
     orr_replication_reset(node->replication, &orr_node_self(node)->shard->id, node->keyspace);
     node->emptied.is_catching_up = true;
+    node->emptied.has_backup = false;
     node->context.in_sync_ns = -1;
     orr_node_begin_log(node, orr_replication_lineage(node->replication), out);
     return orr_log_generation(node->data.log);

@@ -114,6 +114,7 @@ void
 orr_node_note_missing_files(OrrNode *node)
 {
     node->emptied.is_catching_up = true;
+    node->emptied.has_backup = false;
     if (node->emptied.held == 0 && !orr_node_may_lose_data(node)) {
         node->emptied.held = HELD_UNKNOWN;
         orr_persist_held(node->persist, HELD_UNKNOWN);

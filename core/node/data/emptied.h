@@ -15,6 +15,7 @@ typedef struct OrrEmptied {
     bool has_short_log;  /* This process has found less of its log than the last one had synced.
                           */
     bool is_catching_up; /* It began empty or restored, and has not been up to date since. */
+    bool has_backup;     /* This process began with the data files of a backup. */
     OrrTime provisional_until; /* it has begun to serve without files; or 0 */
 } OrrEmptied;
 

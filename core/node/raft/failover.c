@@ -207,8 +207,11 @@ judge_standing(const OrrNode *node)
         !(node->config.slot_range_count > 0 && replaces_forgotten_primary(node))) {
         return ORR_STANDING_NO_SLOTS;
     }
-    if (!context->settings->failover || context->lacks_successor) {
+    if (!context->settings->failover) {
         return ORR_STANDING_SWITCHED_OFF;
+    }
+    if (context->lacks_successor) {
+        return ORR_STANDING_NO_SUCCESSOR;
     }
     /* It could win, but would never apply that entry, or would return to its former shard. */
     if (context->disk_failed || orr_persist_is_changing_data(node->persist)) {
