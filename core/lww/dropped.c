@@ -122,7 +122,7 @@ has_missed_clearing(const OrrLww *self, const Item *item, const OrrWrite *write)
     const Peer *writer = orr_lww_find_peer(self, &write->stamp.node);
 
     return (writer == NULL || !writer->has_cleared) &&
-           !orr_marks_have(self->seen, &write->stamp);
+           !orr_marks_have_surely(self->seen, &write->stamp);
 }
 
 /* A floor can have the marks of a fast clock that has been corrected since. */
@@ -151,7 +151,7 @@ is_late(const OrrLww *self, const OrrStamp *stamp, Mark deleted, bool finds_noth
                       writer->heard_mark < deleted;
 
     return (has_missed || orr_mark_of(stamp) <= deleted) &&
-           !orr_marks_have(self->seen, stamp) &&
+           !orr_marks_have_surely(self->seen, stamp) &&
            (writer == NULL || !orr_marks_cover(writer->confirmed, self->floor));
 }
 

@@ -76,7 +76,13 @@ orr_marks_have(const Marks *marks, const OrrStamp *stamp)
 {
     MarkOf entry = orr_marks_entry(stamp);
 
-    return orr_marks_imply(marks, &entry) && !is_of_longer_import(marks, stamp);
+    return orr_marks_imply(marks, &entry);
+}
+
+bool
+orr_marks_have_surely(const Marks *marks, const OrrStamp *stamp)
+{
+    return orr_marks_have(marks, stamp) && !is_of_longer_import(marks, stamp);
 }
 
 /* As orr_marks_imply(), but the search begins at `*at` and leaves it at the entry that it has

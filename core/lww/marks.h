@@ -72,6 +72,9 @@ Mark orr_marks_get(const Marks *marks, const OrrId *node, uint64_t incarnation);
 bool orr_marks_imply(const Marks *marks, const MarkOf *entry);
 /* True if the operation with this stamp is among them; also for no stamp. */
 bool orr_marks_have(const Marks *marks, const OrrStamp *stamp);
+/* As orr_marks_have(), but false for an imported item that only a longer log had. Use it where
+ * a member takes an item that it lacks for a deleted one. */
+bool orr_marks_have_surely(const Marks *marks, const OrrStamp *stamp);
 /* True if `marks` has everything that `less` has. */
 bool orr_marks_cover(const Marks *marks, const Marks *less);
 

@@ -60,11 +60,11 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
     bool forgets =
         (self->cache.is_one || self->forgets_sums) && orr_marks_have(seen, lww_part(value, 0));
 
-    if (orr_marks_have(seen, lww_part(value, 0)) &&
+    if (orr_marks_have_surely(seen, lww_part(value, 0)) &&
         orr_stamp_compare(lww_part(held, 0), lww_part(value, 0)) != 0) {
         rest.write = (OrrWrite){0};
     }
-    if (orr_marks_have(seen, &value->expiry.stamp) &&
+    if (orr_marks_have_surely(seen, &value->expiry.stamp) &&
         orr_stamp_compare(&latest, &value->expiry.stamp) < 0) {
         rest.expiry = (OrrNewExpiry){0};
     }

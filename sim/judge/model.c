@@ -589,6 +589,7 @@ check_final(ModelHost *host)
             sim_model_read(host->host, sight.key, &found, NULL) &&
             sim_model_answers_for(host->host, sight.key, &found.data)) {
             sim_model_check(&sight);
+            sim_model_check_async_rest(&sight);
         }
     }
 }

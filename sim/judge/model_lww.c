@@ -524,6 +524,29 @@ has_come_by_move(const ModelHost *host, const ModelKey *key)
 }
 
 void
+sim_model_check_async_rest(const ModelSight *sight)
+{
+    const SimModel *model = sight->host->model;
+    const ModelKey *key = sight->key;
+    const ModelWrite *last = model_write_at(key->writes, key->writes->len - 1);
+
+    if (!last->is_async_rest || !last->acknowledged || !last->is_synced_first ||
+        (last->after.deadline_ms > 0 && last->after.deadline_ms <= sight->now_ms + 600)) {
+        return;
+    }
+    const ModelHost *writer = &model->hosts[last->host];
+
+    if (machine_of(writer) != NULL && machine_of(sight->host) != NULL && is_calm(sight->host) &&
+        is_calm(writer) && writer->shard == sight->host->shard && writer->forgotten_ns <= 0 &&
+        writer->wiped_ns < 0 && writer->joined_ns <= last->at_ns && !model->has_had_cache &&
+        !sim_model_is_result(model, last, sight->found)) {
+        g_autofree char *write = sim_model_name_write(model, last);
+
+        sim_model_fail(sight, "lww loses a write", "expected the result of %s", write);
+    }
+}
+
+void
 sim_model_check(const ModelSight *sight)
 {
     ModelKey *key = sight->key;

@@ -484,6 +484,8 @@ void sim_model_risk_shard(const ModelHost *host, const OrrId *shard);
  */
 void sim_model_note_added(const ModelHost *host, uint16_t slot);
 ModelRisk sim_model_risk(const ModelWrite *write);
+/* The writes that a successor lacked when it began lww must merge when their node returns. */
+void sim_model_check_async_rest(const ModelSight *sight);
 bool sim_model_has_async_rest(const ModelKey *key, const ModelHost *first);
 
 /* ---- model_ledger.c */

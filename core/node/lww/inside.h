@@ -311,6 +311,9 @@ OrrTime orr_prepare_deadline(const OrrNode *node);
 bool orr_prepare_has_failed(const OrrNode *node);
 /* Why the copy is not ready; NULL: it is, or none is needed. */
 const char *orr_prepare_obstacle(const OrrNode *node);
+/* Adds the version of its hash's expiry to the record of a field. A cursor does not tell it for
+ * a spread hash. */
+OrrRecord orr_prepare_with_expire_version(const OrrKeyspace *keyspace, const OrrRecord *record);
 /* Ends the copy. Returns a machine with all data of the keyspace, or NULL if there is none. */
 OrrLww *orr_prepare_take(OrrNode *node);
 void orr_prepare_drop(OrrNode *node);

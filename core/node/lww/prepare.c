@@ -26,7 +26,6 @@ struct OrrLwwCopy {
     OrrKeyspaceCursor cursor;
     OrrTime step_at;
     bool flushed;
-    bool is_spread; /* The cursor then tells no version of a hash's expiry. */
     GByteArray *written;
     /* Not empty: the name of a value that is too large. There is no machine until it fits. */
     GByteArray *too_large;
@@ -88,7 +87,7 @@ look_up(const OrrLwwCopy *self, const OrrRecord *name)
     }
     record.kind = value.type == ORR_KEY_STRING ? ORR_RECORD_STRING : ORR_RECORD_EXPIRE;
     record.expire_ms = value.expire_ms;
-    record.version = self->is_spread ? 0 : value.version;
+    record.version = value.version;
     if (value.type == ORR_KEY_HASH && is_of_field(name)) {
         bool found = orr_keyspace_get_field(self->source, name->slot, name->key, name->field,
                                             ORR_ANY_TIME, &value) == ORR_OK;
@@ -115,6 +114,27 @@ import(const OrrRecord *record, void *context)
     if (orr_lww_import(self->machine, record) == ORR_FULL && self->too_large->len == 0) {
         put_name(self->too_large, record);
     }
+}
+
+OrrRecord
+orr_prepare_with_expire_version(const OrrKeyspace *keyspace, const OrrRecord *record)
+{
+    OrrRecord full = *record;
+    OrrValue hash;
+
+    if (record->kind == ORR_RECORD_HASH_FIELD && record->expire_ms != ORR_EXPIRE_NEVER &&
+        orr_keyspace_get(keyspace, record->slot, record->key, ORR_ANY_TIME, &hash) == ORR_OK) {
+        full.expire_version = hash.version;
+    }
+    return full;
+}
+
+static void
+import_from_cursor(const OrrRecord *record, void *copy)
+{
+    OrrRecord full = orr_prepare_with_expire_version(((OrrLwwCopy *)copy)->source, record);
+
+    import(&full, copy);
 }
 
 typedef struct Hash {
@@ -202,7 +222,6 @@ copy_new(OrrNode *node)
     self->machine = orr_node_lww_new_machine(node);
     orr_lww_share_with(self->machine, &node->keyspace);
     self->source = node->keyspace;
-    self->is_spread = node->config.settings.hash_slot_by != ORR_HASH_SLOT_BY_KEY;
     self->shard = orr_node_lww_shard(node);
     self->cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
     self->written = g_byte_array_new();
@@ -277,7 +296,7 @@ orr_prepare_step(OrrNode *node)
         (void)orr_keyspace_iterate(self->source, &self->cursor,
                                    orr_batch_size(node->config.settings.piece_size,
                                                   orr_keyspace_used(node->keyspace), AT_ONCE),
-                                   import, self);
+                                   import_from_cursor, self);
         self->step_at = node->now.mono_ns + PAUSE;
     }
     if (self->too_large->len > 0) {

@@ -219,8 +219,9 @@ static void
 import(const OrrRecord *record, void *context)
 {
     OrrNode *node = context;
+    OrrRecord full = orr_prepare_with_expire_version(node->keyspace, record);
 
-    if (orr_lww_import(node->lww.machine, record) == ORR_FULL && node->life == ORR_LIFE_UP) {
+    if (orr_lww_import(node->lww.machine, &full) == ORR_FULL && node->life == ORR_LIFE_UP) {
         orr_replication_lose_write(node->replication, record, node->out);
     }
 }
