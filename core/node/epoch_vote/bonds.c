@@ -320,7 +320,7 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
     if (members->settings->voters == ORR_VOTERS_ALL && members->fresh_seats > 0 &&
-        !members->voters_named && !members->has_unsaved_voters &&
+        !members->voters_named && !members->has_unsaved_voters && !node->role.forgotten &&
         bonds_of(node)->seats_told != members->seats_change) {
         bonds_of(node)->seats_told = members->seats_change;
         tell_voters(node, node->now.mono_ns, out);
