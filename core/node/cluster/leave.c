@@ -258,6 +258,9 @@ has_cause_to_stay(OrrNode *node, OrrEffects *out)
         return false;
     }
     if (!orr_node_is_primary(node)) {
+        if (orr_node_is_taking_over(node) && has_mate_that_can_store(node, 0)) {
+            return true; /* It may be elected, and must then hand over. */
+        }
         return (node->role.successor_unsettled || orr_node_is_needed_as_voter(node) ||
                 orr_node_is_taking_over(node)) &&
                orr_member_is_in_reach(primary);
