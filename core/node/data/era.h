@@ -156,6 +156,9 @@ typedef struct OrrEraChange {
     bool (*on_loaded)(OrrNode *node);
     /* The node gives up its data, and is in the first era again. */
     void (*forget)(OrrNode *node);
+    /* True for a forgotten member of lww until its disk says that it must fetch its data again.
+     */
+    bool (*has_unsaved_refill)(const OrrNode *node);
 } OrrEraChange;
 
 typedef struct OrrEraState {

@@ -254,6 +254,7 @@ OrrWrites orr_era_decide_writes(const OrrNode *node, uint8_t flags);
 
 /* readmission.c: returns true if the log has got a record that must be synced. */
 bool orr_era_follow_membership(OrrNode *node, OrrEffects *out);
+bool orr_era_has_unsaved_refill(const OrrNode *node);
 /* This is OrrEraKind.stop_writes. */
 bool orr_era_stop_writes(OrrNode *node, OrrTime until);
 

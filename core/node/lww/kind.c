@@ -436,5 +436,6 @@ const OrrEraChange orr_era_change = {
     .release = orr_node_lww_release,
     .on_generation = orr_node_lww_note_generation,
     .on_loaded = orr_node_lww_loaded,
+    .has_unsaved_refill = orr_era_has_unsaved_refill,
     .forget = forget,
 };

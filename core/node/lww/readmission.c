@@ -131,6 +131,19 @@ orr_era_follow_membership(OrrNode *node, OrrEffects *out)
     return has_changed;
 }
 
+static bool
+is_era_stored(const OrrNode *node)
+{
+    return node->lww.inside->sync_op == 0 && !node->data.disk_failed &&
+           !node->data.log_file.restarting;
+}
+
+bool
+orr_era_has_unsaved_refill(const OrrNode *node)
+{
+    return node->lww.machine != NULL && node->lww.inside->was_forgotten && !is_era_stored(node);
+}
+
 bool
 orr_era_stop_writes(OrrNode *node, OrrTime until)
 {
@@ -142,5 +155,5 @@ orr_era_stop_writes(OrrNode *node, OrrTime until)
         orr_era_log(node);
         orr_era_sync(node, node->out);
     }
-    return self->sync_op == 0 && !node->data.disk_failed && !node->data.log_file.restarting;
+    return is_era_stored(node);
 }

@@ -212,6 +212,24 @@ bypasses_move(const OrrNode *node, const OrrSlotsRecord *run)
     return false;
 }
 
+/* A node that has missed the entry cannot tell whether these slots were taken from a dead
+ * shard, which may have moved keys elsewhere. */
+static bool
+may_have_taken(const OrrNode *node, const OrrSlotsRecord *run)
+{
+    if (!node->consensus->has_missed_entries || run->version <= 1 ||
+        orr_node_may_lose_data(node) || node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE ||
+        !orr_id_equal(&run->shard, &orr_node_self(node)->shard->id)) {
+        return false;
+    }
+    for (uint16_t slot = run->range.first; slot <= run->range.last; slot++) {
+        if (!orr_node_is_in_transit(node, slot, NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
 {
@@ -225,6 +243,9 @@ follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
     if (orr_id_equal(&run->shard, &orr_node_self(node)->shard->id) &&
         orr_added_meets_lww(node)) {
         orr_added_hold(node, run, false);
+    }
+    if (may_have_taken(node, run)) {
+        orr_node_note_assignment(node);
     }
     (void)orr_map_apply(node, &change, out);
 }
@@ -388,7 +409,9 @@ orr_follow_map(OrrNode *node, OrrEffects *out)
     self->due = true;
     node->change++;
     if (self->joined) {
+        self->has_missed_entries |= !was_joined;
         follow_tables(node, !was_joined, out);
+        self->has_missed_entries = false;
     } else if (was_joined) { /* forgotten */
         self->process = orr_consensus_nonce(node);
         orr_raft_lease_drop(node);

@@ -280,6 +280,7 @@ typedef struct OrrConsensus {
     uint64_t process;        /* the name in this node's JOIN */
     bool joined;             /* it has applied that entry, and is still a member */
     bool is_listed;          /* The map has a row for this node, from any of its processes. */
+    bool has_missed_entries; /* The map has changed by a snapshot, or before the JOIN. */
     size_t forgotten_saved;  /* members that the disk lists as forgotten */
     uint64_t named;          /* a hash of the voters in the node's table */
     OrrTime joint_at;        /* when it has applied the last configuration */

@@ -2,6 +2,7 @@
 #include "node/base/notes.h"
 #include "node/raft/kind.h"
 
+#include "base/batch.h"
 #include "raft/founding.h"
 #include "raft/machine.h"
 
@@ -16,6 +17,13 @@ election_timeout(const OrrNode *node)
 {
     return CLAMP(node->config.settings.node_timeout_ns / TIMEOUT_SHARE, ORR_NS_PER_MS,
                  3600 * ORR_NS_PER_S);
+}
+
+/* The log is then compacted at once, so that tests meet snapshots (base/batch.h). */
+static bool
+has_tiny_pieces(const OrrNode *node)
+{
+    return node->config.settings.piece_size < ORR_TINY_PIECE_SIZE;
 }
 
 static uint64_t
@@ -186,6 +194,9 @@ orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new
     config.heartbeat_ns = config.election_timeout_ns / HEARTBEAT_SHARE;
     config.file_kind = ORR_FILE_RAFT;
     config.hold_joint = true;
+    if (has_tiny_pieces(node)) {
+        config.window_size = node->config.settings.piece_size;
+    }
     config.planted = planted_bits(&node->config.settings);
     config.discard = list_files(node, files, count, is_new, listed) ? ORR_RAFT_DISCARD_DAMAGED
                                                                     : ORR_RAFT_DISCARD_ALL;
@@ -341,6 +352,7 @@ apply_item(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
         }
     } else if (item->type == ORR_RAFT_ITEM_SNAPSHOT) {
         self->log.snapshot_size = item->bytes.size;
+        self->has_missed_entries = true;
         if (!orr_cluster_map_decode(self->map, item->bytes)) {
             return false;
         }
@@ -357,9 +369,9 @@ static void
 compact(OrrNode *node)
 {
     OrrRaftLog *log = &node->consensus->log;
+    size_t due = has_tiny_pieces(node) ? 1 : MAX(log->snapshot_size, COMPACT_SIZE_MIN);
 
-    if (!log->is_unreadable &&
-        orr_raft_status(log->raft).log_size >= MAX(log->snapshot_size, COMPACT_SIZE_MIN)) {
+    if (!log->is_unreadable && orr_raft_status(log->raft).log_size >= due) {
         g_autoptr(GByteArray) bytes = g_byte_array_new();
 
         orr_cluster_map_encode(node->consensus->map, bytes);
@@ -367,6 +379,17 @@ compact(OrrNode *node)
             log->snapshot_size = bytes->len;
         }
     }
+}
+
+static bool
+is_forgotten_in(const OrrClusterMap *map, const OrrId *id)
+{
+    for (guint i = 0; i < map->forgotten->len; i++) {
+        if (orr_id_equal(&g_array_index(map->forgotten, OrrClusterForgotten, i).id, id)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void
@@ -402,6 +425,8 @@ settle(OrrNode *node, OrrEffects *out)
         }
     }
     if (self->map->index != applied) {
+        /* The files of the log may have a FORGET of this node that STATE lacks. */
+        self->is_listed |= applied == 0 && is_forgotten_in(self->map, &node->sender.self);
         compact(node);
         orr_follow_map(node, out);
         orr_leader_announce(node, NULL, out);

@@ -160,10 +160,13 @@ send_entry(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
     return to != NULL;
 }
 
+/* A JOIN erases the FORGET from the map, so an lww member stores first that it must refill. */
 static bool
 wants_to_join(const OrrNode *node)
 {
-    return !node->consensus->joined && node->consensus->map->index > 0 && !node->role.forgotten;
+    return !node->consensus->joined && node->consensus->map->index > 0 &&
+           !node->role.forgotten &&
+           (node->era.change == NULL || !node->era.change->has_unsaved_refill(node));
 }
 
 static void
