@@ -504,6 +504,27 @@ orr_node_note_assignment(OrrNode *node)
     node->role.search_known_at = node->now.mono_ns + node->config.settings.node_timeout_ns;
 }
 
+void
+orr_node_note_unexplained_gain(OrrNode *node, const OrrSlotsRecord *claim)
+{
+    if (!orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id) || claim->version <= 1 ||
+        orr_node_may_lose_data(node) ||
+        node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_FAULT) {
+        return;
+    }
+    for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+        OrrSlotView before = orr_slotmap_get(node->context.slotmap, slot);
+
+        if (before.version == 0 || orr_id_equal(&before.shard, &claim->shard) ||
+            !orr_claim_beats(claim, &before.shard, before.version)) {
+            slot = orr_slotmap_run_last(node->context.slotmap, slot);
+        } else if (!orr_node_is_in_transit(node, slot, NULL)) {
+            orr_node_note_assignment(node);
+            return;
+        }
+    }
+}
+
 static bool
 has_failed_primary(const OrrNode *node)
 {
@@ -572,6 +593,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     }
     if (is_own && !orr_node_is_primary(node)) {
         note_gained_slots(node, claim);
+        orr_node_note_unexplained_gain(node, claim);
         if (orr_node_may_lose_data(node)) {
             note_left_slots(node, claim);
         }

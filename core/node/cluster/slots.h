@@ -75,6 +75,9 @@ void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);
 /* An operator has given this shard a slot without a move, so other shards may have keys of it.
  */
 void orr_node_note_assignment(OrrNode *node);
+/* Call it before a claim of which the node does not know the cause. Slots that come without a
+ * move may have been taken from a dead shard, which may have moved keys elsewhere. */
+void orr_node_note_unexplained_gain(OrrNode *node, const OrrSlotsRecord *claim);
 /* A cache gives up its claim to the slots that other nodes serve for it. */
 void orr_node_forget_drained(OrrNode *node, OrrEffects *out);
 

@@ -212,24 +212,6 @@ bypasses_move(const OrrNode *node, const OrrSlotsRecord *run)
     return false;
 }
 
-/* A node that has missed the entry cannot tell whether these slots were taken from a dead
- * shard, which may have moved keys elsewhere. */
-static bool
-may_have_taken(const OrrNode *node, const OrrSlotsRecord *run)
-{
-    if (!node->consensus->has_missed_entries || run->version <= 1 ||
-        orr_node_may_lose_data(node) || node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE ||
-        !orr_id_equal(&run->shard, &orr_node_self(node)->shard->id)) {
-        return false;
-    }
-    for (uint16_t slot = run->range.first; slot <= run->range.last; slot++) {
-        if (!orr_node_is_in_transit(node, slot, NULL)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void
 follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
 {
@@ -244,8 +226,8 @@ follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
         orr_added_meets_lww(node)) {
         orr_added_hold(node, run, false);
     }
-    if (may_have_taken(node, run)) {
-        orr_node_note_assignment(node);
+    if (node->consensus->has_missed_entries) {
+        orr_node_note_unexplained_gain(node, run);
     }
     (void)orr_map_apply(node, &change, out);
 }
