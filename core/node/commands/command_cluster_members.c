@@ -183,9 +183,9 @@ refuses_for_fuller_replica(OrrCommandContext *context)
             orr_member_counts(mate) && orr_member_answers(mate)) {
             orr_id_format(&mate->id, id);
             g_snprintf(text, sizeof text,
-                       "ERR This node lacks data that replica %s has. Send the command there, "
+                       "ERR This node has %s replica %s has. Send the command there, "
                        "or stop that replica first",
-                       id);
+                       node->context.offset == 0 ? "no data, and" : "less data than", id);
             orr_reply_error(context->reply, text);
             return true;
         }

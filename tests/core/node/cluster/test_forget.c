@@ -153,11 +153,11 @@ test_a_forgotten_node_admits_no_new_one(void)
     box_free(box);
 }
 
-/* Shard 0 has the nodes 0, 3 and 4. The link from 0 to one of its replicas is cut. */
+/* Shard 0 has the nodes 0, 3 and 6. The link from 0 to one of its replicas is cut. */
 static void
 test_a_refusal_names_the_member_that_is_awaited(void)
 {
-    for (size_t lagging = 3; lagging <= 4; lagging++) {
+    for (size_t lagging = 3; lagging <= 6; lagging += 3) {
         OrrSettings settings = orr_settings_default();
         char id[ORR_ID_HEX_SIZE + 1];
         Box *box;
@@ -179,7 +179,7 @@ test_a_refusal_names_the_member_that_is_awaited(void)
 
         box_kill(box, 0);
         orr_id_format(&box->nodes[0].config.id, id);
-        (void)forget(box, 1, 7 - lagging);
+        (void)forget(box, 1, 9 - lagging);
         box_run(box, 3 * ORR_NS_PER_S);
         T_TRUE(g_str_has_prefix(box->reply->str, "-TRYAGAIN"));
         T_TRUE(strstr(box->reply->str, id) != NULL);
