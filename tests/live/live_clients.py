@@ -227,9 +227,9 @@ def reshard():
     enter("reshard")
     source, target, _ = primaries()
     code, text = redis_cli("--cluster", "reshard", f"127.0.0.1:{FIRST}", "--cluster-from", on(source, "cluster", "myid"),
-                           "--cluster-to", on(target, "cluster", "myid"), "--cluster-slots", 300, "--cluster-yes")
+                           "--cluster-to", on(target, "cluster", "myid"), "--cluster-slots", 300, "--cluster-yes", timeout=150)
     check(code == 0, "reshard of 300 slots", text)
-    code, text = redis_cli("--cluster", "rebalance", f"127.0.0.1:{FIRST}", "--cluster-threshold", 1)
+    code, text = redis_cli("--cluster", "rebalance", f"127.0.0.1:{FIRST}", "--cluster-threshold", 1, timeout=150)
     check(code == 0, "rebalance", text)
     check(wait_for(agrees, 10), "all nodes agree", redis_cli("--cluster", "check", f"127.0.0.1:{FIRST}")[1])
 
