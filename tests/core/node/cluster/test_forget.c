@@ -177,8 +177,10 @@ test_a_refusal_names_the_member_that_is_awaited(void)
         T_TRUE(g_str_has_prefix(box->reply->str, "-TRYAGAIN"));
         T_TRUE(strstr(box->reply->str, id) != NULL);
 
-        box_cut_power(box, lagging);
-        box_cut_power(box, 0);
+        box_kill(box, lagging);
+        for (size_t i = 1; i < box->count; i++) {
+            box_cut(box, 0, i, true);
+        }
         orr_id_format(&box->nodes[0].config.id, id);
         (void)forget(box, 1, 9 - lagging);
         box_run(box, 3 * ORR_NS_PER_S);
