@@ -1,15 +1,35 @@
-# CLUSTER RESET waits at a replica, which is elected meanwhile. The shard has no keys yet.
-# The command then reset the new primary, and with it the only voter.
+# A replica gets CLUSTER RESET just as its primary is cut off. It is elected while the command waits, and then refuses
+# it. The data model took the replica for emptied, and so found no cause for the loss of the primary's last writes.
+#
+# Source: orrery hunt.
+#
+# Shows: a refused RESET loses no copy.
+#
+# Must hold: the data model explains every answer.
+
 scenario: replica is elected while its reset waits
 version: 1
-run: 4s
+source: orrery hunt
+shows: a refused RESET loses no copy
+holds: the data model explains every answer
+seed: 6513326
+run: 10s
 cluster:
-  nodes: n1..n2
-  shards: 1 x 1 primary + 1 replica
-  settings: {node-timeout: 500ms, replication: lww, appendfsync: always}
+  nodes: n1..n3
+  shards: {a: n1 n2, b: n3}
+  settings:
+    node-timeout: 500ms
+    appendfsync: no
+    replication: async
+    replica-validity: 10s
+    lww-conflicts-max: 8
+    voters: all
+    coordination: raft
+  seeds: n3
+workload:
+  - kv: clients 2 rate 15/s keys uniform 4 only slots 0..3 mix hset 3 hget 2 hdel 1
 timeline:
-  - 0s: admin n2 CLUSTER RESET
-  - 0s: failover n2
-  - 2s: restart any with replication=async
-finally:
-  - all slots served
+  - 3s: partition n1 | n2 n3
+  - 3s: admin n2 CLUSTER RESET
+always:
+  - the data model explains every answer and the final data

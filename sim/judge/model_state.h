@@ -256,6 +256,7 @@ typedef struct ModelHost {
     OrrTime cut_ns;      /* It last started with a disk that had lost writes then; or 0. */
     OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
+    bool resets_copy;    /* This replica runs a CLUSTER RESET in the present step. */
     OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
     OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */
     int64_t clock_ms;    /* its cluster clock in its last step */

@@ -94,8 +94,18 @@ note_reset(ModelHost *host, const OrrTapCommand *command)
     } else {
         sim_model_note_slots(host);
         sim_model_note_mates(host);
+    }
+    host->resets_copy = view.role != ORR_ROLE_PRIMARY;
+}
+
+/* A RESET that waits or is refused has left the replica its keys. */
+static void
+note_reset_done(ModelHost *host)
+{
+    if (host->resets_copy && orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0) {
         sim_model_note_lost_copy(host, true);
     }
+    host->resets_copy = false;
 }
 
 /* SETSLOT NODE of a slot without an owner is the same as ADDSLOTS. */
@@ -462,6 +472,7 @@ on_after(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_wh
     ModelAnswer answer = {.first_write = is_exec ? model->exec_first : model->writes->len,
                           .has_pairs = strcmp(command->name, "hgetall") == 0};
 
+    note_reset_done(host);
     sim_model_watch_after(host, command, reply);
     if (sim_model_is_flush(command)) {
         sim_model_flush_after(host, command, reply.size > 0 && reply.data[0] == '+');
