@@ -229,6 +229,7 @@ typedef struct ModelHost {
     uint64_t copy_offset; /* It has a copy when its stream has passed this offset; or 0. */
     uint64_t died_offset; /* It had this offset when it last died with a copy. */
     bool is_restored;     /* It has started from a backup, and has had no copy since. */
+    bool resets_copy;     /* This replica runs a CLUSTER RESET in the present step. */
     bool is_forgotten;
     bool died_in_purge;               /* Its next start may write the remaining deletes. */
     const SimHost *forgotten_only_by; /* NULL if several nodes have forgotten it */
@@ -256,7 +257,6 @@ typedef struct ModelHost {
     OrrTime cut_ns;      /* It last started with a disk that had lost writes then; or 0. */
     OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
-    bool resets_copy;    /* This replica runs a CLUSTER RESET in the present step. */
     OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
     OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */
     int64_t clock_ms;    /* its cluster clock in its last step */
