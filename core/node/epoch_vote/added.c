@@ -45,6 +45,20 @@ was_dead_after_claim(const OrrNode *node, const OrrMember *member)
            member->probe.refused_last > stored_at;
 }
 
+/* Other voters could elect a replica that takes the slot for one of its own shard. Beside lww
+ * the wait has no limit, so a majority answers for the voters that cannot serve the slot. */
+static bool
+may_elect_rival(const OrrNode *node, const OrrMember *member, bool has_mixed_voters)
+{
+    bool cannot_serve =
+        member->shard == orr_node_self(node)->shard || member->role == ORR_ROLE_WITNESS;
+
+    return node->coordinator->decides_alone(node) && member != orr_node_self(node) &&
+           node->config.settings.voters == ORR_VOTERS_ALL && orr_node_is_primary(node) &&
+           !(cannot_serve && !has_mixed_voters && orr_vote_state(node)->added_stored_at != 0 &&
+             orr_added_meets_lww(node));
+}
+
 static bool
 may_be_rival(const OrrNode *node, const OrrMember *member, bool has_mixed_voters)
 {
@@ -54,12 +68,9 @@ may_be_rival(const OrrNode *node, const OrrMember *member, bool has_mixed_voters
     bool may_serve =
         member->shard != orr_node_self(node)->shard &&
         (orr_member_is_primary(member) || (evades_voters && member->role != ORR_ROLE_WITNESS));
-    /* Other voters could elect a replica that takes the slot for one of its own shard. */
-    bool votes = node->coordinator->decides_alone(node) && member != orr_node_self(node) &&
-                 node->config.settings.voters == ORR_VOTERS_ALL && orr_node_is_primary(node);
 
-    return (may_serve || votes) && orr_member_counts(member) && !member->probe.had_same_slots &&
-           !is_gone;
+    return orr_member_counts(member) && !member->probe.had_same_slots && !is_gone &&
+           (may_serve || may_elect_rival(node, member, has_mixed_voters));
 }
 
 /* The voters grant the forgotten member no lease once they have the claim. Until then some may
