@@ -1,6 +1,7 @@
 # Members, roles and owners of slots, as this node knows them.
 core_sources += files(
   'apply.c',
+  'cluster_state.c',
   'facts.c',
   'fence.c',
   'handover.c',

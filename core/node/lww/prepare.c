@@ -75,7 +75,8 @@ show_slot(const OrrLwwCopy *self, uint16_t slot)
     return hidden;
 }
 
-/* The record for the present state of a key or a field; for a whole hash, its EXPIRE. */
+/* Returns the record for the present state of a key or a field, and the EXPIRE of a whole hash.
+ * The record of a field also has the expiry of its hash, with that expiry's version. */
 static OrrRecord
 look_up(const OrrLwwCopy *self, const OrrRecord *name)
 {
