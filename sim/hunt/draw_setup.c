@@ -103,6 +103,8 @@ sim_draw_cluster(SimDraw *self)
         sim_draw_each(self, sim_hunt_owner_settings, add_setting);
     } else if (self->size == SIM_HUNT_CONTENTION) {
         sim_draw_each(self, sim_hunt_contention_settings, add_setting);
+    } else if (self->size == SIM_HUNT_DENSE) {
+        sim_draw_each(self, sim_hunt_dense_settings, add_setting);
     }
     nodes = draw_shards(self);
     set_key(self, "cluster.nodes", "n1..n%u", nodes + spares);

@@ -8,6 +8,12 @@
 #include "timeline.h"
 
 #define LATENCY_MS 20u
+#define LONG_ABSENCE_MS 4000 /* No run waits for a greater `lww-absent-max`. */
+
+const SimHuntRow sim_hunt_dense_settings[] = {
+    {35, "lww-absent-max: 1s", 0, 0, 0, NULL},
+    {0},
+};
 
 static const SimHuntRow slow_networks[] = {
     {1, "latency any <-> any normal 20ms 1ms  for {lasts}", 0, 0, 0, NULL},
@@ -100,14 +106,18 @@ draw_change(Timeline *self, unsigned begin_ms, unsigned lasts_ms)
                   begin_ms + sim_templates_below(&draw->templates, lasts_ms), 0);
 }
 
-/* The old primary returns soon, and may fail again. */
+/* The old primary may return soon and fail again, or stay away beyond `lww-absent-max`. */
 static void
 draw_failure(Timeline *self, const char *primary, unsigned at_ms, unsigned lasts_ms)
 {
     SimDraw *draw = self->draw;
-    bool is_short = sim_templates_chance(&draw->templates, 50);
+    OrrTime absent_max_ms = draw->cluster->settings.lww_absent_max_ns / ORR_NS_PER_MS;
+    bool is_long =
+        absent_max_ms <= LONG_ABSENCE_MS && sim_templates_chance(&draw->templates, 60);
+    bool is_short = !is_long && sim_templates_chance(&draw->templates, 50);
     unsigned away_ms = is_short ? sim_draw_between_ms(draw, 1, 250) : lasts_ms;
 
+    away_ms += is_long ? (unsigned)absent_max_ms + draw->timeout_ms : 0;
     sim_draw_from(self, failures, primary, at_ms, away_ms);
     if (is_short && sim_templates_chance(&draw->templates, 50)) {
         sim_draw_from(self, failures, primary,

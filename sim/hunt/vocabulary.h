@@ -165,6 +165,8 @@ extern const SimHuntRow sim_hunt_owner_settings[]; /* `--owners` draws these aft
 extern const SimHuntRow sim_hunt_machines[];
 extern const SimHuntRow sim_hunt_fleets[];
 extern const SimHuntRow sim_hunt_small_fleets[];
+/* `--dense` draws these after the other settings. */
+extern const SimHuntRow sim_hunt_dense_settings[];
 /* `--contention` draws these after the other settings and machines, and in place of the fleets.
  */
 extern const SimHuntRow sim_hunt_contention_settings[];
