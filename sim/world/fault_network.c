@@ -45,6 +45,7 @@ lay(SimWorld *world, const SimStrike *strike, const SimSet *from, const SimSet *
     if (status != ORR_OK) {
         sim_story_addf(world->story, SIM_LINE_FAILED, world->now_ns,
                        "the network took no more rules: %s", orr_status_name(status));
+        world->broken = true;
     }
 }
 
@@ -71,8 +72,8 @@ cut_partition(SimWorld *world, SimStrike *strike)
 {
     const SimValue *sides = &strike->command->part[SIM_PART_SIDES];
     SimSet *named = sim_set_new();
-    SimSet *side[16];
-    unsigned count = MIN(sides->target_count, G_N_ELEMENTS(side));
+    unsigned count = sides->target_count;
+    g_autofree SimSet **side = g_new(SimSet *, count);
 
     for (unsigned i = 0; i < count; i++) {
         side[i] = sim_target_resolve(world, sides->targets[i], &strike->rng, named);
@@ -283,20 +284,26 @@ sees(unsigned shape, guint i, guint k, guint count)
     }
 }
 
+/* Cuts the node at `index` off from the later nodes that it does not see. */
 static void
-cut_between(SimWorld *world, SimStrike *strike, uint32_t a, uint32_t b)
+cut_from_unseen(SimWorld *world, SimStrike *strike, const SimSet *nodes, guint index)
 {
+    unsigned shape = strike->command->part[SIM_PART_CHOICE].choice;
     SimSet *one = sim_set_new();
-    SimSet *other = sim_set_new();
+    SimSet *unseen = sim_set_new();
 
-    sim_set_add(one, a);
-    sim_set_add(other, b);
+    sim_set_add(one, sim_set_at(nodes, index));
+    for (guint k = index + 1; k < nodes->len; k++) {
+        if (!sees(shape, index, k, nodes->len)) {
+            sim_set_add(unseen, sim_set_at(nodes, k));
+            sim_strike_note_cut(strike, sim_set_at(nodes, index), sim_set_at(nodes, k));
+        }
+    }
     sim_set_add_attached(world, one);
-    sim_set_add_attached(world, other);
-    lay_both(world, strike, one, other, &CUT);
-    sim_strike_note_cut(strike, a, b);
+    sim_set_add_attached(world, unseen);
+    lay_both(world, strike, one, unseen, &CUT);
     sim_set_free(one);
-    sim_set_free(other);
+    sim_set_free(unseen);
 }
 
 static void
@@ -304,16 +311,11 @@ cut_random(SimWorld *world, SimStrike *strike)
 {
     const SimTarget all = {.kind = SIM_TARGET_ALL};
     SimSet *nodes = sim_target_nodes(world, &all, &strike->rng, NULL);
-    unsigned shape = strike->command->part[SIM_PART_CHOICE].choice;
 
     shuffle(nodes, &strike->rng);
     for (guint i = 0; i < nodes->len; i++) {
         sim_set_add(strike->span.nodes, sim_set_at(nodes, i));
-        for (guint k = i + 1; k < nodes->len; k++) {
-            if (!sees(shape, i, k, nodes->len)) {
-                cut_between(world, strike, sim_set_at(nodes, i), sim_set_at(nodes, k));
-            }
-        }
+        cut_from_unseen(world, strike, nodes, i);
     }
     sim_set_free(nodes);
 }
