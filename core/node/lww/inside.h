@@ -70,7 +70,7 @@ typedef struct OrrLwwInside {
     OrrEra era;
     OrrEra heard;     /* the latest era of any mate */
     uint64_t allowed; /* the number of the era that the kind of coordination has decided on */
-    GArray *mates;    /* of OrrLwwMate; at most ORR_REPLICAS_MAX */
+    GArray *mates;    /* of OrrLwwMate */
     uint64_t members_seen;
     OrrTime status_at;
     uint8_t flags_told;

@@ -278,7 +278,7 @@ orr_node_lww_update_mates(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
     const OrrMembers *members = node->context.members;
-    OrrId ids[ORR_REPLICAS_MAX];
+    g_autofree OrrId *ids = NULL;
 
     if (self->members_seen == members->change) {
         return;
@@ -292,14 +292,14 @@ orr_node_lww_update_mates(OrrNode *node)
     }
     for (const OrrMember *member = members->self->shard->mates; member != NULL;
          member = member->next_mate) {
-        if (self->mates->len < ORR_REPLICAS_MAX && is_mate(node, member) &&
-            orr_node_lww_mate(node, &member->id) == NULL) {
+        if (is_mate(node, member) && orr_node_lww_mate(node, &member->id) == NULL) {
             OrrLwwMate mate = {
                 .id = member->id, .token = g_byte_array_new(), .flushed = g_byte_array_new()};
 
             g_array_append_val(self->mates, mate);
         }
     }
+    ids = g_new(OrrId, self->mates->len);
     for (guint i = 0; i < self->mates->len; i++) {
         ids[i] = g_array_index(self->mates, OrrLwwMate, i).id;
     }
