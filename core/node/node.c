@@ -58,6 +58,7 @@ orr_node_free(OrrNode *node)
     orr_persist_free(node->persist);
     orr_gate_free(node->gate);
     g_free(node->seeds);
+    g_free(node->meets.list);
     g_free(node->initial_slots);
     g_free(node);
 }

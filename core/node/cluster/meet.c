@@ -4,6 +4,8 @@
 
 #define LISTEN_ROUNDS 2u
 
+#define AWAITED_SEEDS_MAX 64u /* `seeds_heard` has this many bits. */
+
 void
 orr_node_meets_reset(OrrNode *node, OrrEffects *out)
 {
@@ -40,9 +42,8 @@ orr_node_add_meet(OrrNode *node, const OrrAddress *address, bool explicit_wish)
             return;
         }
     }
-    if (node->meets.count < ORR_MEETS_MAX) {
-        node->meets.list[node->meets.count++] = meet;
-    }
+    node->meets.list = g_renew(OrrMeet, node->meets.list, node->meets.count + 1);
+    node->meets.list[node->meets.count++] = meet;
 }
 
 OrrMeet *
@@ -215,7 +216,7 @@ is_known_as_gone(const OrrNode *node, const OrrAddress *seed)
 static const OrrAddress *
 find_silent_seed(const OrrNode *node)
 {
-    for (size_t i = 0; i < MIN(node->config.seed_count, ORR_MEETS_MAX); i++) {
+    for (size_t i = 0; i < MIN(node->config.seed_count, AWAITED_SEEDS_MAX); i++) {
         const OrrAddress *seed = &node->config.seeds[i];
 
         if ((node->meets.seeds_heard >> i & 1u) == 0 &&
@@ -231,7 +232,7 @@ find_silent_seed(const OrrNode *node)
 static void
 mark_seed(OrrNode *node, const OrrAddress *address)
 {
-    for (size_t i = 0; i < MIN(node->config.seed_count, ORR_MEETS_MAX); i++) {
+    for (size_t i = 0; i < MIN(node->config.seed_count, AWAITED_SEEDS_MAX); i++) {
         if ((node->meets.seeds_heard >> i & 1u) == 0 &&
             orr_address_compare(&node->config.seeds[i], address) == 0) {
             node->meets.seeds_heard |= UINT64_C(1) << i;

@@ -4,7 +4,6 @@
 
 #include <orrery/node.h>
 
-#define ORR_MEETS_MAX 64u
 #define ORR_NOT_MET UINT64_MAX
 
 typedef struct OrrMeet {
@@ -36,7 +35,7 @@ typedef struct OrrMeets {
     OrrTime listened_at;      /* The last of them ended at this time. */
     bool silence_told;        /* that no seed answers */
     OrrAddress awaited_told;  /* The log has named this seed or voter as awaited. */
-    OrrMeet list[ORR_MEETS_MAX];
+    OrrMeet *list;
 } OrrMeets;
 
 void orr_node_meets_reset(OrrNode *node, OrrEffects *out);

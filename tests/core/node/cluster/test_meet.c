@@ -327,7 +327,23 @@ test_a_new_cluster_waits_for_seeds_while_slots_are_free(void)
     box_free(box);
 }
 
+static void
+test_meet_works_while_many_addresses_are_silent(void)
+{
+    Box *box = strangers();
+
+    for (size_t i = 0; i < 200; i++) {
+        introduce(box, 0, NODES + i);
+    }
+    introduce(box, 0, 1);
+    box_run(box, ORR_NS_PER_S);
+
+    check_members(box, 0, 2);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_meet_works_while_many_addresses_are_silent),
     TEST(test_a_new_cluster_waits_for_seeds_while_slots_are_free),
     TEST(test_a_chain_of_meets_makes_one_cluster),
     TEST(test_all_that_restart_at_once_find_each_other),
