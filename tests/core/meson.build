@@ -143,6 +143,7 @@ core_tests = {
     'move_failures',
     'move_copies',
     'move_back',
+    'move_many',
     'move_new_shard',
     'move_old_release',
     'move_expiry',

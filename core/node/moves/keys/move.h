@@ -140,6 +140,7 @@ typedef struct OrrAbandoned {
     uint16_t slot;
     bool is_outdated; /* The target must discard its keys. */
     uint64_t asked;   /* the number of the request to discard the keys; or 0 */
+    OrrTime again_at;
 } OrrAbandoned;
 
 /* The owner has offered this version of a slot to that shard. */
@@ -297,7 +298,7 @@ enum {
 struct OrrMoves {
     GArray *open;         /* of OrrOpenSlot, by slot */
     GArray *gifts;        /* of OrrSlotsRecord: the last slots that were given away */
-    GArray *offers;       /* of OrrOffer, the oldest first */
+    GArray *offers;       /* of OrrOffer */
     uint64_t number;      /* of the table; grows with every change */
     uint64_t on_disk;     /* the newest that is */
     uint64_t epoch;       /* of the shard, at a replica: of the primary that told the table */

@@ -9,6 +9,8 @@
 
 #include "node/moves/ranges/ranges.h"
 
+#define QUESTIONS_PER_ROUND 32u
+
 static OrrAbandoned *
 move_at(const OrrMoves *moves, guint index)
 {
@@ -138,10 +140,13 @@ look_after(OrrNode *node, OrrAbandoned *move, bool is_due, OrrEffects *out)
         (may_act && orr_dead_is_forgotten(node, &move->shard))) {
         outdate(node, move, out);
     }
-    if (!may_act || orr_move_primary(node, &move->shard) == NULL ||
-        !orr_check_take_turn(node)) {
+    if (!may_act || node->now.mono_ns < move->again_at ||
+        orr_move_primary(node, &move->shard) == NULL || !orr_check_take_turn(node)) {
         return;
     }
+    /* Questions that get no answer must leave turns for the other moves. */
+    move->again_at =
+        node->now.mono_ns + node->moves->abandoned->len / QUESTIONS_PER_ROUND * ORR_MOVE_AGAIN;
     if (move->is_outdated) {
         move->asked = move->asked != 0 ? move->asked : orr_move_next_number(node);
         orr_check_ask_all(

@@ -14,7 +14,23 @@
 #include "base/like.h"
 #include "node/moves/ranges/ranges.h"
 
-#define OFFERS_MAX 1024u /* The owner forgets older ones, and makes them again if needed. */
+#define OFFERS_KEPT                                                                            \
+    1024u /* Beyond this number, offers for which no command waits are dropped. */
+
+static void
+drop_unused(OrrNode *node)
+{
+    GArray *offers = node->moves->offers;
+
+    for (guint i = offers->len; i-- > 0;) {
+        const OrrOffer *offer = &g_array_index(offers, OrrOffer, i);
+
+        if (offer->version != orr_slotmap_get(node->context.slotmap, offer->slot).version ||
+            offer->again_at + node->config.settings.node_timeout_ns < node->now.mono_ns) {
+            g_array_remove_index_fast(offers, i);
+        }
+    }
+}
 
 static OrrOffer *
 find_or_add(OrrNode *node, uint16_t slot, const OrrId *shard)
@@ -32,8 +48,8 @@ find_or_add(OrrNode *node, uint16_t slot, const OrrId *shard)
             return offer;
         }
     }
-    if (offers->len == OFFERS_MAX) {
-        g_array_remove_range(offers, 0, OFFERS_MAX / 2);
+    if (offers->len >= OFFERS_KEPT) {
+        drop_unused(node);
     }
     fresh.number = orr_move_next_number(node);
     g_array_append_val(offers, fresh);
