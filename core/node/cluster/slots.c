@@ -593,11 +593,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     }
     if (is_own && !orr_node_is_primary(node)) {
         note_gained_slots(node, claim);
-        /* A replica that follows its primary sees the failure of an owner itself. */
-        if (node->context.in_sync_ns < 0 || node->now.mono_ns - node->context.in_sync_ns >
-                                                node->config.settings.node_timeout_ns) {
-            orr_node_note_unexplained_gain(node, claim);
-        }
+        orr_node_note_unexplained_gain(node, claim);
         if (orr_node_may_lose_data(node)) {
             note_left_slots(node, claim);
         }
