@@ -29,6 +29,13 @@
 /* A FORGET may take two lease lengths to reach the voters, and the last lease takes a third. */
 #define ORR_LEASES_AFTER_FORGET 3
 
+/* A ban of this length outlasts these leases. Gossip rounds its rest down to whole seconds. */
+static inline OrrTime
+orr_lease_length_ban_ns(const OrrContext *context)
+{
+    return ORR_LEASES_AFTER_FORGET * context->lease_length.longest_ns + 2 * ORR_NS_PER_S;
+}
+
 /* The first moment of a life; what its last one had on disk, or 0: nothing. */
 void orr_lease_length_begin(OrrContext *context, OrrTime now_ns, uint64_t saved);
 /* The node timeout in whole milliseconds, as probes announce it. */

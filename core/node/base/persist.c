@@ -211,11 +211,14 @@ add_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard, bool w
 {
     uint32_t cursor = 0;
     OrrSlotsRecord history[2];
+    uint8_t text[ORR_FACT_SIZE_MAX];
+    size_t fact_size = orr_fact_encode(&(OrrFact){.kind = ORR_FACT_SLOTS}, text, sizeof text);
     size_t count;
 
     while ((count = orr_slotmap_next_history(map, &cursor, ORR_SLOT_COUNT - 1, history)) > 0) {
-        /* Two claims for every slot would not fit into one value. */
-        size_t first = persist->scratch->len < ORR_STATE_PAYLOAD_MAX / 3 ? 0 : count - 1;
+        /* Two claims for every slot would not fit, so each later slot keeps room for one. */
+        size_t needed = (count + ORR_SLOT_COUNT - cursor) * fact_size;
+        size_t first = persist->scratch->len + needed <= ORR_STATE_PAYLOAD_MAX ? 0 : count - 1;
 
         if (orr_id_equal(&history[0].shard, shard)) {
             orr_slot_set_add_range(&persist->owned, history[0].range);
@@ -340,7 +343,7 @@ add_ended_bans(OrrPersist *persist, const OrrMembers *members)
 }
 
 bool
-orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns,
+orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrNow now,
                      bool is_config_old)
 {
     for (uint32_t i = 0; i < members->departed_count; i++) {
@@ -351,10 +354,13 @@ orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now
 
     for (size_t i = 0; i < members->count; i++) {
         if (!orr_member_counts(members->list[i])) {
-            OrrFact fact = orr_member_fact(members->list[i], now_ns);
+            OrrFact fact = orr_member_fact(members->list[i], now.mono_ns);
 
             add_fact(persist->scratch, &fact);
         }
+    }
+    if (persist->scratch->len > 0) { /* With the date first, a torn write shortens no ban. */
+        set_u64(persist, TAG_FORGOTTEN_AT, (uint64_t)now.wall_ms);
     }
     set_scratch(persist, persist->state, TAG_FORGOTTEN);
     return has_ended_bans;

@@ -77,6 +77,7 @@ typedef struct OrrSavedState {
         settings; /* These bits belong to other_settings.c. Earlier releases stored none. */
     OrrBytes departed;     /* ids of voters that have gone: members_voters.c; lent */
     OrrBytes forgotten;    /* facts: who had been forgotten then; lent */
+    int64_t forgotten_ms;  /* Those facts date from this wall time; or 0. */
     uint64_t lease_length; /* how long leases were: orr_lease_length_pack(); 0: not said */
     OrrBytes drained;      /* facts: slots of a cache that others have for a while; lent */
     OrrBytes added;        /* facts: new slots that it does not serve yet; lent */
@@ -161,7 +162,7 @@ void orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new, uint32
 /* Voters that have gone, until that is settled, and who is forgotten: whoever knew that does
  * not come back as one who does not. An old CONFIG may list a purged member, so its tombstone
  * then stays, and the function returns true. */
-bool orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns,
+bool orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrNow now,
                           bool is_config_old);
 /* How long leases are: orr_lease_length_pack(). */
 void orr_persist_lease_length(OrrPersist *persist, uint64_t packed);

@@ -41,7 +41,8 @@ enum {
     TAG_LEFT_NO_WRITES = 32,
     TAG_NEXT_PRIMARY = 33,
     TAG_PEERS = 34,
-    TAGS,                                  /* in STATE */
+    TAG_FORGOTTEN_AT = 35, /* The bans of TAG_FORGOTTEN count from this wall time. */
+    TAGS,                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */
     TAG_OF = 2,                            /* the cluster that they belong to */

@@ -35,6 +35,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     OrrReader epoch = value_of(persist->state, TAG_EPOCH);
     OrrReader vote = value_of(persist->state, TAG_VOTE);
     OrrReader shard = value_of(persist->state, TAG_SHARD);
+    OrrReader forgotten_at = value_of(persist->state, TAG_FORGOTTEN_AT);
     OrrReader voters = value_of(persist->state, TAG_VOTERS);
     OrrReader held = value_of(persist->state, TAG_HELD);
     OrrReader length = value_of(persist->state, TAG_LEASE_LENGTH);
@@ -70,6 +71,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->claims = value_of(persist->state, TAG_CLAIMS).rest;
     saved->departed = value_of(persist->state, TAG_DEPARTED).rest;
     saved->forgotten = value_of(persist->state, TAG_FORGOTTEN).rest;
+    saved->forgotten_ms = (int64_t)orr_take_u64(&forgotten_at);
     if (!voters.failed) {
         saved->voters = orr_take_u32(&voters);
         saved->new_voter = orr_take_u8(&voters) != 0;

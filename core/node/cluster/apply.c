@@ -33,8 +33,7 @@ admit(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     return ORR_MERGE_ADDED;
 }
 
-/* Without a log, only its tombstone tells of the leases that a member has held or granted.
- * Gossip rounds the rest of a ban down to whole seconds. */
+/* Without a log, only its tombstone tells of the leases that a member has held or granted. */
 static OrrTime
 shortest_ban_ns(const OrrNode *node, const OrrMember *member)
 {
@@ -43,7 +42,7 @@ shortest_ban_ns(const OrrNode *node, const OrrMember *member)
         orr_member_is_primary(member) || orr_members_is_voter(context->members, member);
 
     return has_leases && !context->members->voters_named && !orr_imitates(context->settings)
-               ? ORR_LEASES_AFTER_FORGET * context->lease_length.longest_ns + 2 * ORR_NS_PER_S
+               ? orr_lease_length_ban_ns(context)
                : 0;
 }
 

@@ -52,7 +52,7 @@ void
 orr_node_save_bans(OrrNode *node)
 {
     node->saved.ended_bans.are_in_state = orr_persist_departed(
-        node->persist, node->context.members, node->now.mono_ns, may_have_old_members(node));
+        node->persist, node->context.members, node->now, may_have_old_members(node));
 }
 
 bool

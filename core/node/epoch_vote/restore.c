@@ -1,4 +1,5 @@
 /* restore.c - the map at a boot: from the disk, or from the configuration. */
+#include "membership/lease_length.h"
 #include "node/cluster/apply.h"
 #include "node/epoch_vote/kind.h"
 #include "node/moves/moves.h"
@@ -78,6 +79,26 @@ restore_facts(OrrNode *node, OrrBytes facts, const OrrId *own)
     }
 }
 
+/* A ban also runs while this node is down. The wall clock may be wrong, so what remains must
+ * still outlast the leases. */
+static void
+shorten_bans(OrrNode *node, OrrBytes facts, int64_t stored_ms)
+{
+    OrrTime least_ns = orr_lease_length_ban_ns(&node->context);
+    int64_t passed_s = stored_ms > 0 ? (node->now.wall_ms - stored_ms) / 1000 : 0;
+    OrrFact fact;
+
+    while (passed_s > 0 && orr_fact_next(&facts, &fact) == ORR_OK) {
+        OrrMember *member = orr_members_find(node->context.members, &fact.member.id);
+        OrrTime left_ns = MAX(fact.member.ban_s - passed_s, 0) * ORR_NS_PER_S;
+
+        if (member != NULL && member->state == ORR_MEMBER_FORGOTTEN) {
+            member->ban_until =
+                MIN(member->ban_until, node->now.mono_ns + MAX(left_ns, least_ns));
+        }
+    }
+}
+
 /* A member of a cluster in which all vote has its vote from the first moment, and those who
  * were there before may not know of it. */
 static bool
@@ -114,6 +135,7 @@ orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved)
     restore_facts(node, saved->slots, NULL);
     restore_facts(node, saved->others, saved->found ? &own->id : NULL);
     restore_facts(node, saved->forgotten, NULL);
+    shorten_bans(node, saved->forgotten, saved->forgotten_ms);
     if (saved->moves_found) {
         orr_node_restore_moves(node, saved->moves);
     }
