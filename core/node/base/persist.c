@@ -359,7 +359,7 @@ orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrNow now,
             add_fact(persist->scratch, &fact);
         }
     }
-    if (persist->scratch->len > 0) { /* With the date first, a torn write shortens no ban. */
+    if (persist->scratch->len > 0) {
         set_u64(persist, TAG_FORGOTTEN_AT, (uint64_t)now.wall_ms);
     }
     set_scratch(persist, persist->state, TAG_FORGOTTEN);

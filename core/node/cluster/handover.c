@@ -184,7 +184,6 @@ ask_for_handover(OrrNode *node, OrrTime patience_ns, OrrEffects *out)
     node->role.handover.waiting = true;
     node->role.handover.ready = false;
     node->role.handover.until = node->now.mono_ns + patience_ns;
-    node->role.handover.search_known_at = node->role.search_known_at;
     go_on_asking(node, out);
 }
 
@@ -280,11 +279,6 @@ orr_node_handover_time(OrrNode *node, OrrEffects *out)
         return;
     }
     if (node->role.handover.ready && has_caught_up(node)) {
-        /* The primary's table has any search for slots that came before the request. */
-        if (node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR &&
-            node->role.search_known_at == node->role.handover.search_known_at) {
-            node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
-        }
         stand(node, ORR_VOTE_CONSENT, node->role.handover.until, out);
     } else if (now_ns >= node->role.handover.until && node->role.handover.forced) {
         stand(node, ORR_VOTE_FORCE, ORR_NEVER, out);

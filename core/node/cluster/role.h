@@ -93,10 +93,9 @@ typedef struct OrrRoleState {
         bool forced;     /* without an answer this node stands all the same */
         uint64_t offset; /* where the primary paused */
         OrrTime until;
-        OrrTime again_at;        /* the primary is asked once more */
-        OrrTime bids_until;      /* The election that followed may last until then, */
-        uint64_t bids_in;        /* unless the shard has left this epoch. */
-        OrrTime search_known_at; /* The role had this value at the request. */
+        OrrTime again_at;   /* the primary is asked once more */
+        OrrTime bids_until; /* The election that followed may last until then, */
+        uint64_t bids_in;   /* unless the shard has left this epoch. */
     } handover;
     struct {            /* These values are from the moment at which it last stopped serving. */
         uint64_t epoch; /* of its data */

@@ -303,6 +303,7 @@ struct OrrMoves {
     uint64_t on_disk;     /* the newest that is */
     uint64_t epoch;       /* of the shard, at a replica: of the primary that told the table */
     uint64_t incarnation; /* of the primary, when this replica got its table */
+    uint64_t map_digest;  /* The table has all searches that this slot map needs; or 0. */
     GArray *mates;        /* of OrrMate */
     GArray *waits;        /* of OrrOpenWait */
     OrrTime tell_at;

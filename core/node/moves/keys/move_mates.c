@@ -83,7 +83,10 @@ static void
 send_table(OrrNode *node, const OrrMember *mate, OrrEffects *out)
 {
     g_autoptr(GByteArray) table = orr_open_encode(node);
-    OrrMove move = {.number = node->moves->number, .body = orr_bytes(table->data, table->len)};
+    bool has_all_searches = node->role.unknown_moves == ORR_UNKNOWN_MOVES_NONE;
+    OrrMove move = {.number = node->moves->number,
+                    .version = has_all_searches ? orr_slotmap_digest(node->context.slotmap) : 0,
+                    .body = orr_bytes(table->data, table->len)};
 
     orr_move_send(node, &mate->address, ORR_MESSAGE_MOVE_OPEN, &move, out);
 }
@@ -192,6 +195,7 @@ learn_table(OrrNode *node, const OrrMove *move, OrrEffects *out)
     orr_ranges_decode(node, move->body, false);
     moves->epoch = move->epoch;
     moves->number = move->number;
+    moves->map_digest = move->version;
     moves->on_disk = 0;
     node->change++;
     table = orr_open_encode(node);

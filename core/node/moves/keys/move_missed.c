@@ -492,10 +492,16 @@ update_guards(OrrNode *node, OrrEffects *out)
 }
 
 /* A replica that has caught up has the table of its primary. But a replica without data may
- * follow another wiped node, which only its configuration has made the primary. */
+ * follow another wiped node, which only its configuration has made the primary. After a gain of
+ * slots, a table that was sent with the same slot map is proof enough. */
 static bool
 has_table_of_primary(const OrrNode *node)
 {
+    if (node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR &&
+        node->moves->map_digest != 0 &&
+        node->moves->map_digest == orr_slotmap_digest(node->context.slotmap)) {
+        return true;
+    }
     return node->context.in_sync_ns >= node->role.search_known_at &&
            (node->context.offset > 0 || node->role.unknown_moves != ORR_UNKNOWN_MOVES_BY_FAULT);
 }
