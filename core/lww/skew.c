@@ -11,6 +11,7 @@
 
 #define ROUND_TRIP_MAX_NS (2 * ORR_NS_PER_S) /* slower answers measure only the network */
 #define PEERS_MEASURED 64u
+#define READING_AGE_MAX_NS (60 * ORR_NS_PER_S)
 
 /* Clocks */
 
@@ -22,6 +23,28 @@ orr_lww_peer_ahead_ms(const OrrLww *self, const Peer *peer)
                : 0;
 }
 
+static bool
+has_old_reading(const OrrLww *self, const Peer *peer)
+{
+    return peer->heard_at == ORR_NEVER ||
+           self->now.mono_ns - peer->heard_at > READING_AGE_MAX_NS;
+}
+
+/* Old readings all follow this host's monotonic clock, which drifts. So they must not outvote
+ * the clocks that still run. */
+static size_t
+count_votes_of_old_readings(const OrrLww *self)
+{
+    size_t recent = 0;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
+
+        recent += peer->clock_known && !has_old_reading(self, peer);
+    }
+    return recent > 0 ? MIN(recent, PEERS_MEASURED / 2) : PEERS_MEASURED;
+}
+
 /* Of two clocks in the middle the earlier one counts: stamps can follow a clock that is too
  * slow, but one that is too fast spoils them for as long as it was ahead. */
 void
@@ -29,15 +52,17 @@ orr_lww_correct_clock(OrrLww *self)
 {
     int64_t sorted[PEERS_MEASURED + 1] = {0}; /* our own is 0 */
     size_t count = 1;
+    size_t old_votes = count_votes_of_old_readings(self);
 
     for (guint i = 0; i < self->peers->len && count <= PEERS_MEASURED; i++) {
         const Peer *peer = lww_peer_at(self, i);
         int64_t ahead_ms = orr_lww_peer_ahead_ms(self, peer);
         size_t at = count;
 
-        if (!peer->clock_known) {
+        if (!peer->clock_known || (has_old_reading(self, peer) && old_votes == 0)) {
             continue;
         }
+        old_votes -= has_old_reading(self, peer);
         if (ABS(ahead_ms) <= self->clock.ahead_max_ms / 2 + peer->clock_error_ms) {
             ahead_ms = 0;
         } else { /* A heartbeat that has waited, as during a pause, must not add its delay. */
