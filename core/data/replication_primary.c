@@ -395,6 +395,8 @@ orr_primary_on_request(OrrReplication *self, OrrNow now, const OrrAddress *from,
     Replica *replica = attach(self, now, &message->sender, from);
 
     if (replica == NULL) {
+        orr_sync_trace(self, ORR_TRACE_SYNC_REFUSED, &message->sender, 0, 0,
+                       "a primary has at most 64 replicas", out);
         send_refusal(self, from, ORR_SYNC_BUSY, out);
         return;
     }
