@@ -361,6 +361,18 @@ begins_anew(const OrrMember *peer, const OrrPulse *pulse)
     return pulse->shard_epoch != peer->shard_epoch && !stays;
 }
 
+/* Only the stream of the primary lets a replica's offset grow, so moves wait for it again. */
+static bool
+has_caught_up_since_return(const OrrMembers *members, const OrrMember *peer,
+                           const OrrPulse *pulse)
+{
+    const OrrMember *primary = orr_members_primary_of(members, peer->shard);
+
+    return primary != NULL && primary != members->self &&
+           primary->pulse_at >= peer->returned_at && pulse->shard_epoch >= peer->shard->since &&
+           peer->offset > 0 && pulse->offset > peer->offset && pulse->offset >= primary->offset;
+}
+
 static void
 note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrPulse *pulse)
 {
@@ -373,6 +385,10 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
     } else if (sample_offset(detector->context->settings, now_ns, peer, pulse->offset) &&
                leads) {
         orr_require_offset(peer->shard, peer->offset_then);
+    }
+    if (peer->returned_at != 0 &&
+        has_caught_up_since_return(detector->context->members, peer, pulse)) {
+        peer->returned_at = 0;
     }
     peer->offset = pulse->offset;
     peer->shard->primary_lacks_required |=

@@ -233,7 +233,8 @@ typedef struct OrrMember {
     OrrTime ban_until;   /* FORGOTTEN: when it may join again. FAILED: since when it is. */
     OrrContact *contact; /* from its latest pulse; NULL: an empty one */
     bool named_voter;    /* with OrrMembers.voters_named: it has a vote */
-    /* It was added at this time, and may have been forgotten before. 0: it was not. */
+    /* It was added at this time, and may have been forgotten before. 0: it was not, or it has
+     * caught up since. */
     OrrTime returned_at;
     /* those of OrrContext, from its latest answer */
     bool clock_is_new;
