@@ -106,6 +106,7 @@ set_period(const SimDraw *self, SimDraft *fleet)
 {
     g_autoptr(GPtrArray) words = sim_phrase_of(fleet->text);
     g_autofree char *text = NULL;
+    bool is_brief = self->brief_ms != 0 && g_strcmp0(fleet->key, "brief") == 0;
     OrrTime time = 0;
 
     for (guint i = words->len; i-- > 0;) {
@@ -118,7 +119,8 @@ set_period(const SimDraw *self, SimDraft *fleet)
     }
     text = sim_phrase_text(words);
     g_free(fleet->text);
-    fleet->text = g_strdup_printf("%s until %ums", text, self->settle_ms + 1000);
+    fleet->text = g_strdup_printf("%s until %ums", text,
+                                  is_brief ? self->brief_ms : self->settle_ms + 1000);
 }
 
 static void

@@ -53,6 +53,7 @@ typedef struct SimDraw {
     unsigned leaver_shard;
     unsigned timeout_ms;
     unsigned settle_ms;
+    unsigned brief_ms;  /* If not 0, the fleet `brief` stops at this time. */
     unsigned alone_ms;  /* No operator acts for this long, before `settle_ms` and after it. */
     unsigned closed_ms; /* The operators have given their last commands by then. */
     OrrSlotRange busy;  /* The fleets keep their keys in these slots. */
