@@ -8,6 +8,7 @@
 #define SET_UP "cluster network clocks disk store workload"
 /* Faults are as long as the node timeout, and a file may set that to hours. */
 #define MUTATION_TIMEOUT_MAX_MS 15000u
+#define BRIEF_MS 700u
 #define PROBE_MS 3000u
 #define MOVES_MS 15000u
 /* A replica lags for up to 3.5 node timeouts, and bulk clients fill the default backlog in 8 s.
@@ -100,7 +101,8 @@ parse(SimDraw *self, const SimOverrides *sets)
     return true;
 }
 
-/* A fleet runs from the start until the faults are over, whatever its file says. */
+/* A fleet runs from the start until the faults are over, whatever its file says. Only the drawn
+ * fleet `brief` runs for a moment. */
 static void
 set_period(const SimDraw *self, SimDraft *fleet)
 {
@@ -119,8 +121,10 @@ set_period(const SimDraw *self, SimDraft *fleet)
     }
     text = sim_phrase_text(words);
     g_free(fleet->text);
-    fleet->text = g_strdup_printf("%s until %ums", text,
-                                  is_brief ? self->brief_ms : self->settle_ms + 1000);
+    fleet->text = is_brief ? g_strdup_printf("%s from %ums until %ums", text,
+                                             self->brief_ms - MIN(self->brief_ms, BRIEF_MS),
+                                             self->brief_ms)
+                           : g_strdup_printf("%s until %ums", text, self->settle_ms + 1000);
 }
 
 static void

@@ -20,13 +20,8 @@ static const SimHuntRow slow_networks[] = {
     {0},
 };
 
-/* Nobody overwrites the last writes of `brief`, so the final data show whether they are lost.
- * The deletes make an absent lww member outdated. */
+/* These deletes make an absent lww member outdated. */
 static const SimHuntRow fleets[] = {
-    {60,
-     "brief: clients 6  retries 0  rate 150/s  keys uniform 10  only slots {busy-slots}  mix "
-     "set 1  timeout 200ms",
-     HUNT_OLD_KEYS, 0, 0, NULL},
     {60,
      "churn: clients 1  retries 0  rate 10/s  keys uniform 10  only slots {busy-slots}  mix "
      "set 1 del 1  timeout 200ms",
@@ -148,7 +143,6 @@ sim_draw_succession(Timeline *self)
     const SimShardSpec *shard = &draw->cluster->shards[draw->home];
     unsigned begin_ms = FIRST_MS + 10 * LATENCY_MS;
     unsigned lasts_ms = sim_draw_between_ms(draw, 400, 800);
-    unsigned failure_ms;
 
     if (shard->node_count < 2 || !sim_templates_chance(templates, 33)) {
         return false;
@@ -160,10 +154,9 @@ sim_draw_succession(Timeline *self)
     if (sim_templates_chance(templates, 60)) {
         sim_draw_from(self, lags, "{replica}", begin_ms + draw_latencies_ms(draw, 7), lasts_ms);
     }
-    failure_ms = begin_ms + draw_latencies_ms(draw, 10);
-    draw_failure(self, draw->cluster->nodes[shard->primary].name, failure_ms, lasts_ms);
+    draw->brief_ms = begin_ms + draw_latencies_ms(draw, 10);
+    draw_failure(self, draw->cluster->nodes[shard->primary].name, draw->brief_ms, lasts_ms);
     sim_draw_each(draw, fleets, sim_draw_add_fleet);
-    draw->brief_ms = (draw->traits & HUNT_OLD_KEYS) != 0 ? failure_ms : 0;
     for (unsigned i = 1; i < shard->node_count; i++) {
         for (unsigned count = sim_templates_number(templates, "{1|1|2}"); count > 0; count--) {
             draw_reaction(self, draw->cluster->nodes[shard->nodes[i]].name);

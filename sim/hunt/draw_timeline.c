@@ -584,6 +584,37 @@ draw_mistakes(Timeline *self)
     draw->settle_ms = MAX(self->last_ms, begin_ms + lasts_ms) + 2 * draw->timeout_ms;
 }
 
+/* Nobody overwrites the last writes of this fleet, so the final data show their loss. */
+static const SimHuntRow brief_fleets[] = {
+    {100,
+     "brief: clients 6  retries 0  rate 150/s  keys uniform 10  only slots {busy-slots}  "
+     "timeout 200ms  mix {set 1|set 3 del 1|strings 2 counters 1 hashes 2 expiries 1}",
+     0, 0, 0, NULL},
+    {0},
+};
+
+/* The fleet stops at the moment that the course has chosen, or just after any line. */
+static void
+draw_brief_fleet(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    guint count = self->lines->len;
+
+    if ((draw->traits & HUNT_OLD_KEYS) == 0 || count == 0 ||
+        !sim_templates_chance(templates, draw->brief_ms != 0 ? 60 : 30)) {
+        draw->brief_ms = 0;
+        return;
+    }
+    if (draw->brief_ms == 0) {
+        Line line = g_array_index(self->lines, Line, sim_templates_below(templates, count));
+
+        draw->brief_ms =
+            MIN(line.at_ms, draw->settle_ms) + sim_templates_number(templates, "{1|20|200}");
+    }
+    sim_draw_each(draw, brief_fleets, sim_draw_add_fleet);
+}
+
 void
 sim_draw_timeline(SimDraw *draw)
 {
@@ -644,6 +675,7 @@ sim_draw_timeline(SimDraw *draw)
     if (draw->size != SIM_HUNT_MUTATE && draw->size != SIM_HUNT_OWNERS) {
         sim_draw_closing(draw, closings, self.stops_leaver);
     }
+    draw_brief_fleet(&self);
     for (unsigned part = 0; part < HUNT_PARTS; part++) {
         g_ptr_array_unref(self.rows[part]);
     }
