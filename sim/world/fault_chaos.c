@@ -144,7 +144,7 @@ disarm(SimWorld *world)
             sim_fault_undo(world, strike, "settled");
         }
     }
-    /* A restart for another reason ends the strike, and leaves the host armed. */
+    /* The restart of one node ends the strike, and leaves its other hosts armed. */
     for (uint32_t i = 0; i < world->host_count; i++) {
         world->faults->tears[i].armed = false;
     }

@@ -233,8 +233,9 @@ sim_fault_restart(SimWorld *world, SimHost *host, uint64_t boots)
             bool death = strike->span.kind == SIM_COMMAND_KILL ||
                          strike->span.kind == SIM_COMMAND_POWER_OFF ||
                          strike->span.kind == SIM_COMMAND_STOP ||
-                         strike->span.kind == SIM_COMMAND_TEAR_NEXT ||
-                         strike->span.kind == SIM_COMMAND_CRASH_AT;
+                         ((strike->span.kind == SIM_COMMAND_TEAR_NEXT ||
+                           strike->span.kind == SIM_COMMAND_CRASH_AT) &&
+                          !world->faults->tears[host->index].armed);
 
             if (death && strike->active && sim_set_has(strike->span.nodes, host->index)) {
                 strike->active = false;
