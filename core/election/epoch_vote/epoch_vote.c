@@ -16,7 +16,8 @@
 
 #define SHARD_DELAY (50 * ORR_NS_PER_MS) /* for each failed shard with a smaller id */
 #define ASK_AGAIN (100 * ORR_NS_PER_MS)
-#define LOST_MAX 5u /* attempts in a row, up to which the pause doubles */
+#define SKIPPED_EPOCHS_MAX 64u /* A wiped node must skip more (node/peer.c). */
+#define LOST_MAX 5u            /* attempts in a row, up to which the pause doubles */
 
 /* The only place where a candidate changes state. */
 static void
@@ -237,6 +238,20 @@ vote_for_self(EpochVote *self, OrrNow now, OrrEffects *held)
     orr_context_trace(context, held, &trace);
 }
 
+/* Each move of slots takes an epoch. If moves follow each other faster than a request travels,
+ * the candidate must ask for an epoch ahead of them. */
+static uint64_t
+count_epochs_to_skip(const EpochVote *self)
+{
+    const OrrContext *context = self->base.context;
+
+    if (self->refusal != ORR_VOTE_DENIED_EPOCH_OLD || orr_imitates(context->settings) ||
+        orr_slotmap_version(context->slotmap) <= self->epoch) {
+        return 0;
+    }
+    return MIN(2 * self->lost * (context->current_epoch - self->epoch), SKIPPED_EPOCHS_MAX);
+}
+
 static void
 stand(EpochVote *self, OrrNow now, OrrEffects *out)
 {
@@ -256,6 +271,7 @@ stand(EpochVote *self, OrrNow now, OrrEffects *out)
         cancel(self, out);
         return;
     }
+    context->current_epoch += count_epochs_to_skip(self);
     self->epoch = ++context->current_epoch;
     votes = has_own_vote(self, now.mono_ns);
     memset(self->ballots, 0, sizeof self->ballots);
