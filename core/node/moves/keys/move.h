@@ -303,7 +303,7 @@ struct OrrMoves {
     uint64_t on_disk;     /* the newest that is */
     uint64_t epoch;       /* of the shard, at a replica: of the primary that told the table */
     uint64_t incarnation; /* of the primary, when this replica got its table */
-    uint64_t map_digest;  /* The table has all searches that this slot map needs; or 0. */
+    uint64_t map_digest;  /* The table has all searches for these slots of the shard; or 0. */
     GArray *mates;        /* of OrrMate */
     GArray *waits;        /* of OrrOpenWait */
     OrrTime tell_at;
@@ -431,6 +431,8 @@ bool orr_mates_needs_table_first(OrrNode *node, OrrMember *peer, const OrrMessag
 /* In each step of a primary: finds out when the removals of keys from open slots are safe. */
 void orr_mates_follow_removals(OrrNode *node, OrrEffects *out);
 void orr_mates_tell(OrrNode *node, OrrEffects *out);
+/* A table is sent with this digest of the slots of the shard. */
+uint64_t orr_mates_slots_digest(const OrrNode *node);
 void orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move,
                         OrrEffects *out);
 void orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move,

@@ -79,13 +79,19 @@ orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
            orr_node_is_safe(node, offset, (OrrHolders){.all = set});
 }
 
+uint64_t
+orr_mates_slots_digest(const OrrNode *node)
+{
+    return orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id);
+}
+
 static void
 send_table(OrrNode *node, const OrrMember *mate, OrrEffects *out)
 {
     g_autoptr(GByteArray) table = orr_open_encode(node);
     bool has_all_searches = node->role.unknown_moves == ORR_UNKNOWN_MOVES_NONE;
     OrrMove move = {.number = node->moves->number,
-                    .version = has_all_searches ? orr_slotmap_digest(node->context.slotmap) : 0,
+                    .version = has_all_searches ? orr_mates_slots_digest(node) : 0,
                     .body = orr_bytes(table->data, table->len)};
 
     orr_move_send(node, &mate->address, ORR_MESSAGE_MOVE_OPEN, &move, out);

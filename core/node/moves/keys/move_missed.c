@@ -493,13 +493,13 @@ update_guards(OrrNode *node, OrrEffects *out)
 
 /* A replica that has caught up has the table of its primary. But a replica without data may
  * follow another wiped node, which only its configuration has made the primary. After a gain of
- * slots, a table that was sent with the same slot map is proof enough. */
+ * slots, a table that was sent for the same slots is proof enough. */
 static bool
 has_table_of_primary(const OrrNode *node)
 {
     if (node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR &&
         node->moves->map_digest != 0 &&
-        node->moves->map_digest == orr_slotmap_digest(node->context.slotmap)) {
+        node->moves->map_digest == orr_mates_slots_digest(node)) {
         return true;
     }
     return node->context.in_sync_ns >= node->role.search_known_at &&

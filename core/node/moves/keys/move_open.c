@@ -327,7 +327,8 @@ write_table(OrrNode *node, OrrEffects *out)
     g_autoptr(GByteArray) table = orr_open_encode(node);
 
     orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
-    if (orr_open_needs_sync(node)) {
+    if (orr_open_needs_sync(node) ||
+        (node->moves->search.is_running && !orr_node_may_lose_data(node))) {
         orr_node_moves_sync(node, out);
     } else {
         orr_persist_write(node->persist, node->now, out);
