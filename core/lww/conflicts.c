@@ -1,3 +1,5 @@
+#include "placement/siphash.h"
+
 #include <orrery/conflicts.h>
 
 #include <glib.h>
@@ -15,9 +17,11 @@ struct OrrConflicts {
 static guint
 hash_loser(gconstpointer data)
 {
-    const OrrStamp *stamp = &((const OrrConflict *)data)->lost.stamp;
+    const OrrConflict *conflict = data;
+    const OrrStamp *stamp = &conflict->lost.stamp; /* Many late writes may have the same one. */
+    uint64_t key = orr_siphash_2_4((uint64_t)stamp->wall_ms, stamp->logical, conflict->key);
 
-    return (guint)stamp->wall_ms * 4099u + stamp->logical;
+    return (guint)orr_siphash_2_4(key, 0, conflict->field);
 }
 
 static gboolean

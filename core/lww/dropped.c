@@ -63,7 +63,8 @@ orr_lww_note_outdated(OrrLww *self, Peer *peer, bool is_outdated)
     if (is_outdated) {
         peer->has_late_writes |= !orr_lww_has_earlier(self, peer->seen, &peer->id, UINT64_MAX);
     } else if (peer->has_late_writes) {
-        peer->has_late_writes = !orr_marks_cover(peer->confirmed, self->floor);
+        peer->has_late_writes = !orr_marks_cover(peer->confirmed, self->floor) &&
+                                !orr_lww_has_earlier(self, peer->seen, &peer->id, UINT64_MAX);
     }
     if (!is_outdated && !peer->has_late_writes) {
         peer->heard_mark = orr_mark_of(&self->clock.last);
