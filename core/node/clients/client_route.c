@@ -6,7 +6,7 @@
 #include "node/clients/transaction.h"
 #include "node/cluster/stale_replica.h"
 #include "node/data/copies.h"
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/ranges.h"
 
 #define ERROR_CHANGES_SHARD "TRYAGAIN This node is about to change its shard"
@@ -111,8 +111,8 @@ count_key(OrrNode *node, const OrrCommand *command, size_t index, uint16_t slot,
     }
     if (missing && G_UNLIKELY(orr_missed_delays_misses(node)) && orr_node_owns(node, slot)) {
         result->under_way++;
-    } else if (missing && writes && deletes(command)) {
-        orr_node_note_deletion(node, slot, key);
+    } else if (writes && deletes(command)) {
+        result->under_way += !orr_node_note_deletion(node, slot, key);
     }
     result->keys++;
     result->missing += missing;

@@ -8,7 +8,7 @@
 #include "node/cluster/apply.h"
 #include "node/commands/command_cluster.h"
 #include "node/data/copies.h"
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #define ERROR_NOT_STORED                                                                       \
     "MISCONF The slots are added, but the disk takes no writes, so a restart may undo that"

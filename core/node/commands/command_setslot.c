@@ -6,7 +6,7 @@
 #include "node/clients/transaction.h"
 #include "node/commands/command.h"
 #include "node/commands/command_cluster.h"
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/ranges.h"
 
 #define TIMEOUT_MAX_MS INT64_C(86400000)

@@ -280,16 +280,26 @@ orr_added_join_shard(OrrNode *node, const OrrId *shard)
     begin_hold(node);
 }
 
+/* The hold is stored with the claim. The search for moved keys and the guard against old ones
+ * are stored later, so a power cut may have taken them. */
 void
 orr_added_restore(OrrNode *node, OrrBytes facts)
 {
+    bool may_search = !orr_node_may_lose_data(node);
     OrrFact fact;
 
     node->slots.added = (OrrSlotSet){0};
     while (orr_fact_next(&facts, &fact) == ORR_OK && fact.kind == ORR_FACT_SLOTS) {
         orr_slot_set_add_range(&node->slots.added, fact.slots.range);
+        if (may_search && orr_node_is_primary(node)) {
+            orr_slot_set_add_range(&node->strays.assigned, fact.slots.range);
+        }
     }
     node->context.holds_slots = node->slots.added.count > 0;
+    if (node->slots.added.count > 0 && may_search &&
+        node->role.unknown_moves == ORR_UNKNOWN_MOVES_NONE) {
+        orr_node_note_assignment(node);
+    }
     restart_wait(node);
 }
 

@@ -1,4 +1,4 @@
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #include "data/replication_node.h"
 #include "membership/tell.h"

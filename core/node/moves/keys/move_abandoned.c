@@ -5,7 +5,7 @@
  * flushed, or moves to a third shard, or the target is forgotten. The move is then outdated: a
  * target that returns puts its keys into the loss ledger (ORR_CHECK_DISCARD).
  */
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #include "node/moves/ranges/ranges.h"
 

@@ -10,7 +10,7 @@
  *
  *     source: MOVE_CHECK, ORR_CHECK_ALL --> the target compares, as above
  *                                       <-- MOVE_CHECKED, ORR_CHECK_ALL */
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #include "base/batch.h"
 #include "base/xxh3.h"

@@ -1,7 +1,7 @@
 /* move_in.c - arrivals at a target: keys come in pieces, are stored and replicated, and are
  * served when the source says that it has them no longer. */
 #include "data/replication_node.h"
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 void
 orr_arrival_free(gpointer data)

@@ -2,7 +2,7 @@
  */
 #include "data/replication_node.h"
 #include "node/data/copies.h"
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/range.h"
 
 static OrrMate *
@@ -252,7 +252,7 @@ orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
         learn_table(node, move, out);
         moves->incarnation = peer->incarnation;
     }
-    if (orr_open_needs_sync(node) ||
+    if (orr_open_needs_sync(node) || orr_missed_syncs_table(node) ||
         (orr_node_range_totals(node).imports_running > 0 && !orr_node_may_lose_data(node))) {
         (void)orr_persist_commit(node->persist, node->now, acknowledge, node, moves->number,
                                  out);

@@ -21,11 +21,12 @@
  * A key that a client deletes during the search must not come back. So the owner notes its
  * deletions in a Bloom filter, and the other shard drops and lists the keys that match. A false
  * positive drops and lists one more key. The table has only the groups of slots that had a
- * deletion, so after a restart or a failover every key of those groups matches.
+ * deletion, so after a restart or a failover every key of those groups matches. The first
+ * DEL of a group waits until the disk and the living replicas have that table.
  */
+#include "node/moves/keys/move_missed.h"
 #include "base/xxh3.h"
 #include "node/data/copies.h"
-#include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
 #include "wire/bytes.h"
 
@@ -52,15 +53,54 @@ is_searching(const OrrNode *node)
 
 /* Deletions */
 
-void
+bool
+orr_missed_syncs_table(const OrrNode *node)
+{
+    return node->moves->search.is_running && !orr_node_may_lose_data(node);
+}
+
+static void
+update_table(OrrNode *node, OrrEffects *out)
+{
+    OrrMoveSearch *search = &node->moves->search;
+    bool has_new_group = search->groups != search->groups_in_table;
+
+    if (!search->is_in_table || has_new_group) {
+        search->is_in_table = true;
+        search->groups_in_table = search->groups;
+        orr_open_changed(node, out);
+    }
+    if (has_new_group && orr_missed_syncs_table(node) && node->era.kind->streams) {
+        search->awaited_table = node->moves->number;
+    }
+}
+
+static void
+check_awaited_table(OrrNode *node)
+{
+    OrrMoves *moves = node->moves;
+    uint64_t table = moves->search.awaited_table;
+
+    if (table != 0 &&
+        (!is_searching(node) ||
+         (moves->on_disk >= table && orr_open_is_known(node, ORR_MATES_ALIVE, table)))) {
+        moves->search.awaited_table = 0;
+        moves->stir = true;
+    }
+}
+
+bool
 orr_node_note_deletion(OrrNode *node, uint16_t slot, OrrBytes key)
 {
     OrrMoveSearch *search = &node->moves->search;
 
-    if (is_searching(node) && orr_node_owns(node, slot)) {
-        orr_slot_set_put(&search->deleted, bit_of(key), true);
-        search->groups |= group_of(slot);
+    if (!is_searching(node) || !orr_node_owns(node, slot)) {
+        return true;
     }
+    orr_slot_set_put(&search->deleted, bit_of(key), true);
+    search->groups |= group_of(slot);
+    update_table(node, node->out);
+    return search->awaited_table == 0;
 }
 
 static void
@@ -68,17 +108,21 @@ on_write(OrrNode *node, const OrrRecord *record)
 {
     if ((record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) &&
         !orr_node_is_frozen(node, record->slot, record->key)) {
-        orr_node_note_deletion(node, record->slot, record->key);
+        (void)orr_node_note_deletion(node, record->slot, record->key);
     }
 }
 
 void
 orr_missed_note_flush(OrrNode *node, OrrSlotRange range)
 {
-    for (uint32_t slot = range.first; slot <= range.last && is_searching(node); slot++) {
+    if (!is_searching(node)) {
+        return;
+    }
+    for (uint32_t slot = range.first; slot <= range.last; slot++) {
         node->moves->search.groups |= group_of(slot);
         node->moves->search.void_groups |= group_of(slot);
     }
+    update_table(node, node->out);
 }
 
 static bool
@@ -529,11 +573,9 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
         if (is_in_table) {
             orr_open_changed(node, out);
         }
-    } else if (is_searching(node) &&
-               (!search->is_in_table || search->groups != search->groups_in_table)) {
-        search->is_in_table = true;
-        search->groups_in_table = search->groups;
-        orr_open_changed(node, out);
+    } else if (is_searching(node)) {
+        update_table(node, out);
     }
+    check_awaited_table(node);
     orr_listeners_set(&node->listeners, &LISTENER, is_searching(node));
 }

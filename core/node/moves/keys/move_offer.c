@@ -9,7 +9,7 @@
  * answers. A shard that asks for the slot itself has made the same checks, and gets no offer.
  *
  * An answer holds until the slot has a new version, or a move of ranges begins. */
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #include "base/like.h"
 #include "node/moves/ranges/ranges.h"

@@ -5,7 +5,7 @@
  * forgot that, too, would think that it is still this shard's, and empty: so the table names
  * the last gifts. */
 #include "node/data/copies.h"
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #include "membership/tell.h"
 #include "node/moves/ranges/ranges.h"
@@ -327,8 +327,7 @@ write_table(OrrNode *node, OrrEffects *out)
     g_autoptr(GByteArray) table = orr_open_encode(node);
 
     orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
-    if (orr_open_needs_sync(node) ||
-        (node->moves->search.is_running && !orr_node_may_lose_data(node))) {
+    if (orr_open_needs_sync(node) || orr_missed_syncs_table(node)) {
         orr_node_moves_sync(node, out);
     } else {
         orr_persist_write(node->persist, node->now, out);

@@ -1,6 +1,6 @@
 /* move_out.c - transfers of a source: keys go out in pieces, and are deleted when they have
  * arrived. */
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #include "base/batch.h"
 #include "wire/bytes.h"

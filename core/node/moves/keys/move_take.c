@@ -7,7 +7,7 @@
  *
  * So the slot has an owner at every moment, and it takes both ends, with what their replicas
  * know, to forget who. */
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 
 #include "membership/tell.h"
 #include "node/base/notes.h"

@@ -2,7 +2,7 @@
  *
  * Otherwise it would take the keys that have left for absent, and a deleted one would return
  * with the end of the move. Redis has that fault. */
-#include "node/moves/keys/move.h"
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/ranges.h"
 
 static uint16_t

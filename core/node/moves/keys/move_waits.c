@@ -1,5 +1,6 @@
 /* move_waits.c - tells an operator what the moves of this node wait for. */
 #include "node/data/copies.h"
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/range.h"
 
 #define OWN_DISK "the disk of this node"

@@ -2,6 +2,7 @@
  * lost. */
 #include "data/replication_node.h"
 #include "membership/tell.h"
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/range.h"
 #include "slotmap/history.h"
 

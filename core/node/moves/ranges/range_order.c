@@ -1,5 +1,6 @@
 /* range_order.c - checks an order to move ranges, and starts the move. Where Valkey refuses the
  * same order, the message is Valkey's: tools compare it. */
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/range.h"
 
 bool
