@@ -183,7 +183,7 @@ orr_members_set_slot_count(OrrMembers *members, OrrShard *shard, uint32_t count)
         for (OrrMember *mate = shard->mates; mate != NULL && count < shard->slot_count;
              mate = mate->next_mate) {
             mate->probe.had_same_slots = false; /* it may not know of the loss */
-            mate->probe.had_unsaved_slots = false;
+            mate->probe.had_unsaved_slots = mate->probe.had_held_slots = false;
         }
         shard->slot_count = count;
         members->change++;

@@ -6,6 +6,7 @@
 #include "membership/members.h"
 #include "membership/staleness.h"
 #include "membership/tell.h"
+#include "slotmap/history.h"
 #include "wire/contact.h"
 
 #include <glib.h>
@@ -445,6 +446,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                    const OrrMessage *message)
 {
     const OrrPulse *pulse = &message->pulse;
+    const OrrContext *context = detector->context;
     OrrMembers *members = detector->context->members;
     bool same_members = pulse->members_digest == orr_members_digest(members);
     bool same_slots = pulse->slots_digest == orr_slotmap_digest(detector->context->slotmap);
@@ -475,6 +477,12 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     }
     peer->probe.slots_digest = pulse->slots_digest;
     peer->probe.had_same_slots |= same_slots;
+    peer->probe.had_known_map =
+        peer->probe.had_known_map ||
+        (same_members && orr_slotmap_had_digest(context->slotmap, pulse->slots_digest, 0));
+    peer->probe.had_held_slots |=
+        context->holds_slots &&
+        orr_slotmap_had_digest(context->slotmap, pulse->slots_digest, context->held_since);
     peer->probe.serves_same_slots |=
         same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
         peer->shard == detector->context->members->self->shard && orr_member_is_primary(peer) &&

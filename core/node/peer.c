@@ -1,4 +1,5 @@
 /* peer.c - a frame of a member goes to the machine that it concerns. */
+#include "election/epoch_vote/epochs.h"
 #include "membership/tell.h"
 #include "node/admission.h"
 #include "node/base/coordinator.h"
@@ -51,10 +52,6 @@ note_speaker(const OrrNode *node, OrrMember *peer, const OrrMessage *message,
     }
 }
 
-/* With its previous disk, this node may have won or granted epochs that no peer has heard of.
- * It skips more than failovers use up, so that none of them gets a second winner. */
-#define EPOCHS_SKIPPED 100u
-
 /* A node that starts may be a wiped or restored voter. It abstains in the epoch that a peer has
  * reached at their first contact, because it may have voted in that one. */
 static bool
@@ -73,7 +70,7 @@ hear_epoch(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse, OrrEffec
     bool skips = node->role.lost_epochs && pulse->log.id == 0;
 
     node->role.lost_epochs = false;
-    orr_map_hear_epoch(node, pulse->current_epoch + (skips ? EPOCHS_SKIPPED : 0), out);
+    orr_map_hear_epoch(node, pulse->current_epoch + (skips ? ORR_WIPED_EPOCHS : 0), out);
     if (may_have_voted(node, peer, pulse)) {
         node->election->vote_epoch = MIN(pulse->current_epoch, node->context.current_epoch);
         node->election->vote_for = ORR_ID_NONE;

@@ -16,4 +16,9 @@ OrrSlotsRecord orr_slotmap_last_claim(const OrrSlotMap *map, uint32_t first, uin
 size_t orr_slotmap_next_history(const OrrSlotMap *map, uint32_t *cursor, uint16_t last,
                                 OrrSlotsRecord history[2]);
 
+/* True if the map has or lately had this digest, with orr_slotmap_change() at least `since`.
+ * While slots move quickly, a distant node never reports the present digest. Claims only
+ * advance a map, so a recent one proves that this node knows all that the other knew. */
+bool orr_slotmap_had_digest(const OrrSlotMap *map, uint64_t digest, uint64_t since);
+
 #endif

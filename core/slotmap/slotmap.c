@@ -20,6 +20,7 @@ typedef struct Claim {
 
 #define MOVE_STATE_SHIFT 14u /* a move is a peer's index and, above it, an OrrSlotState */
 #define WORD_BITS 64u
+#define PAST_DIGESTS 64u
 
 typedef struct Shard {
     OrrId id;
@@ -40,6 +41,11 @@ struct OrrSlotMap {
     uint16_t latest_claim;
     uint64_t version;
     uint64_t change;
+    struct {
+        uint64_t digest;
+        uint64_t change; /* 0: the entry is empty */
+    } past[PAST_DIGESTS];
+    uint32_t past_count;
     uint64_t buckets[ORR_SLOT_BUCKETS];
     uint16_t claimed[ORR_SLOT_BUCKETS]; /* slots that have a version */
     uint32_t moving;                    /* slots that are not stable */
@@ -448,6 +454,8 @@ orr_slotmap_claim(OrrSlotMap *map, const OrrSlotsRecord *claim)
                           intern_claim(map, owner, claim->version, claim_of(map, slot)));
         slot = next_won(map, claim, end);
     }
+    map->past[map->past_count % PAST_DIGESTS].digest = map->digest;
+    map->past[map->past_count++ % PAST_DIGESTS].change = map->change;
     check_invariants(map, claim->range.first);
     return changed;
 }
@@ -462,6 +470,7 @@ orr_slotmap_overwrite(OrrSlotMap *map, const OrrSlotsRecord *claim)
     if (owner == UINT16_MAX) {
         return 0;
     }
+    memset(map->past, 0, sizeof map->past); /* The map may go back. */
     for (uint32_t slot = claim->range.first, end; slot <= claim->range.last; slot = end) {
         end = run_end(map, slot, claim->range.last);
         changed += assign(map, slot, end,
@@ -629,6 +638,17 @@ uint64_t
 orr_slotmap_digest(const OrrSlotMap *map)
 {
     return map->digest;
+}
+
+bool
+orr_slotmap_had_digest(const OrrSlotMap *map, uint64_t digest, uint64_t since)
+{
+    bool found = digest == map->digest && map->change >= since;
+
+    for (uint32_t i = 0; i < PAST_DIGESTS && !found; i++) {
+        found = map->past[i].digest == digest && map->past[i].change >= MAX(since, 1);
+    }
+    return found;
 }
 
 uint64_t

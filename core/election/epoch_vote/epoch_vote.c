@@ -5,6 +5,7 @@
  *                       `---- lost for certain, or out of time ------'
  */
 #include "election/epoch_vote/epoch_vote.h"
+#include "election/epoch_vote/epochs.h"
 #include "election/fitness.h"
 
 #include "base/like.h"
@@ -16,8 +17,7 @@
 
 #define SHARD_DELAY (50 * ORR_NS_PER_MS) /* for each failed shard with a smaller id */
 #define ASK_AGAIN (100 * ORR_NS_PER_MS)
-#define SKIPPED_EPOCHS_MAX 64u /* A wiped node must skip more (node/peer.c). */
-#define LOST_MAX 5u            /* attempts in a row, up to which the pause doubles */
+#define LOST_MAX 5u /* attempts in a row, up to which the pause doubles */
 
 /* The only place where a candidate changes state. */
 static void
@@ -239,17 +239,20 @@ vote_for_self(EpochVote *self, OrrNow now, OrrEffects *held)
 }
 
 /* Each move of slots takes an epoch. If moves follow each other faster than a request travels,
- * the candidate must ask for an epoch ahead of them. */
-static uint64_t
-count_epochs_to_skip(const EpochVote *self)
+ * the candidate must ask for an epoch ahead of them. The lead counts from the last move, so the
+ * leads of several candidates do not add up. */
+static void
+get_ahead_of_moves(const EpochVote *self)
 {
-    const OrrContext *context = self->base.context;
+    OrrContext *context = self->base.context;
+    uint64_t moved = orr_slotmap_version(context->slotmap);
 
-    if (self->refusal != ORR_VOTE_DENIED_EPOCH_OLD || orr_imitates(context->settings) ||
-        orr_slotmap_version(context->slotmap) <= self->epoch) {
-        return 0;
+    if (self->refusal == ORR_VOTE_DENIED_EPOCH_OLD && moved > self->epoch &&
+        !orr_imitates(context->settings)) {
+        uint64_t lead = MIN(2 * self->lost * (moved - self->epoch), ORR_CANDIDATE_LEAD_MAX);
+
+        context->current_epoch = MAX(context->current_epoch, moved + lead);
     }
-    return MIN(2 * self->lost * (context->current_epoch - self->epoch), SKIPPED_EPOCHS_MAX);
 }
 
 static void
@@ -271,7 +274,7 @@ stand(EpochVote *self, OrrNow now, OrrEffects *out)
         cancel(self, out);
         return;
     }
-    context->current_epoch += count_epochs_to_skip(self);
+    get_ahead_of_moves(self);
     self->epoch = ++context->current_epoch;
     votes = has_own_vote(self, now.mono_ns);
     memset(self->ballots, 0, sizeof self->ballots);

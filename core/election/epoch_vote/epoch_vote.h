@@ -57,6 +57,8 @@ typedef struct EpochVote {
     /* The latest request that waits for the owner to yield. Other candidates ask again. */
     OrrVoteRequest deferred;
     OrrId deferred_for;
+    OrrId timely_for; /* Only the owner's lease has held up this candidate in this epoch. */
+    uint64_t timely_epoch;
 } EpochVote;
 
 extern const OrrLeaseKind orr_epoch_vote_leases;

@@ -1,6 +1,7 @@
 /* epoch_vote_voter.c - the voter's side of epoch-vote: whom it votes for,
  * and what that binds. */
 #include "election/epoch_vote/epoch_vote.h"
+#include "election/epoch_vote/epochs.h"
 
 #include "base/like.h"
 #include "data/replication_kind.h"
@@ -92,7 +93,12 @@ decide(const EpochVote *self, OrrTime now_ns, const OrrMember *candidate,
         return ORR_VOTE_DENIED_UNSETTLED;
     }
     if (!ORR_PLANTED(context->settings, VOTE_TWICE)) {
-        if (request->epoch < context->current_epoch || request->epoch < self->base.vote_epoch) {
+        /* Moves use up epochs while the owner is asked to yield. */
+        bool came_in_time = agreed && request->epoch == self->timely_epoch &&
+                            orr_id_equal(&self->timely_for, &candidate->id);
+
+        if ((request->epoch < context->current_epoch && !came_in_time) ||
+            request->epoch < self->base.vote_epoch) {
             return ORR_VOTE_DENIED_EPOCH_OLD;
         }
         if (request->epoch == self->base.vote_epoch &&
@@ -141,7 +147,6 @@ trace_vote(const EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candi
 }
 
 #define FACTS_OF_VOTE 8u /* shards in one answer */
-#define EPOCHS_OF_VOTE 16u
 
 /* A vote brings who became primary lately, so that whoever wins knows all whom its voters knew,
  * and counts the voters as they did. */
@@ -149,17 +154,26 @@ static size_t
 put_latest_shards(const OrrMembers *members, uint64_t epoch, uint8_t *facts, size_t room)
 {
     size_t used = 0;
-    unsigned count = 0;
+    uint64_t below = UINT64_MAX;
 
-    for (size_t i = 0; i < members->shard_count && count < FACTS_OF_VOTE; i++) {
-        const OrrShard *shard = members->shards[i];
+    for (unsigned count = 0; count < FACTS_OF_VOTE; count++) {
+        const OrrShard *latest = NULL;
 
-        if (shard->epoch > 1 && shard->epoch + EPOCHS_OF_VOTE >= epoch) {
-            OrrFact fact = orr_shard_fact(shard);
+        for (size_t i = 0; i < members->shard_count; i++) {
+            const OrrShard *shard = members->shards[i];
 
-            used += orr_fact_encode(&fact, facts + used, room - used);
-            count++;
+            if (shard->epoch > 1 && shard->epoch + ORR_RIVAL_EPOCHS >= epoch &&
+                shard->epoch < below && (latest == NULL || shard->epoch > latest->epoch)) {
+                latest = shard;
+            }
         }
+        if (latest == NULL) {
+            break;
+        }
+        OrrFact fact = orr_shard_fact(latest);
+
+        used += orr_fact_encode(&fact, facts + used, room - used);
+        below = latest->epoch;
     }
     return used;
 }
@@ -275,6 +289,11 @@ refuse(EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candidate,
     const OrrMembers *members = self->base.context->members;
     const OrrMember *primary = orr_members_primary_of(members, candidate->shard);
 
+    if (request->flags != 0 && !orr_imitates(self->base.context->settings) &&
+        (verdict == ORR_VOTE_DENIED_LEASE || verdict == ORR_VOTE_DENIED_JUST_BOOTED)) {
+        self->timely_for = candidate->id;
+        self->timely_epoch = request->epoch;
+    }
     if (should_ask_owner(self, verdict, primary, request)) {
         ask_owner(self, primary, candidate, request, out);
         if ((request->flags & ORR_VOTE_CONSENT) != 0) {

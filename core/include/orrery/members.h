@@ -182,9 +182,11 @@ typedef struct OrrProbe {
     bool had_unsaved_slots;
     bool had_unsaved_epoch;  /* It gave its latest grant without storing this node's epoch. */
     bool had_unsaved_offset; /* Its latest answer had OrrPulse.has_unsaved_offset. */
-    uint64_t slots_digest;   /* Its latest probe or answer had this digest of the slot map. */
-    bool has_rough_clock;    /* Its latest answer was too slow to confirm this node's clock. */
-    bool has_followed;       /* It has acknowledged this node's stream, or asked with data. */
+    bool had_known_map;      /* This node has known all members and slots that it reported. */
+    bool had_held_slots; /* It has reported a map with the claims that this node holds back. */
+    uint64_t slots_digest; /* Its latest probe or answer had this digest of the slot map. */
+    bool has_rough_clock;  /* Its latest answer was too slow to confirm this node's clock. */
+    bool has_followed;     /* It has acknowledged this node's stream, or asked with data. */
     /* It had this digest of the slot map when it last reported no change of the voters. */
     uint64_t settled_slots_digest;
 } OrrProbe;

@@ -1,6 +1,7 @@
 /* meet.c - looks for company: seeds, and addresses that an operator named. */
 #include "node/cluster/new_disk.h"
 #include "node/internal.h"
+#include "slotmap/history.h"
 
 #define LISTEN_ROUNDS 2u
 
@@ -301,7 +302,7 @@ hear_of_cluster(OrrNode *node, const OrrAddress *from, const OrrMessage *message
 
     if (has_past(pulse) &&
         (pulse->members_digest != orr_members_digest(node->context.members) ||
-         pulse->slots_digest != orr_slotmap_digest(node->context.slotmap))) {
+         !orr_slotmap_had_digest(node->context.slotmap, pulse->slots_digest, 0))) {
         listen_again(node);
         return;
     }

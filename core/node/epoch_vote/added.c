@@ -60,6 +60,12 @@ may_elect_rival(const OrrNode *node, const OrrMember *member, bool has_mixed_vot
 }
 
 static bool
+knows_claims(const OrrMember *member)
+{
+    return member->probe.had_same_slots || member->probe.had_held_slots;
+}
+
+static bool
 may_be_rival(const OrrNode *node, const OrrMember *member, bool has_mixed_voters)
 {
     bool evades_voters =
@@ -69,7 +75,7 @@ may_be_rival(const OrrNode *node, const OrrMember *member, bool has_mixed_voters
         member->shard != orr_node_self(node)->shard &&
         (orr_member_is_primary(member) || (evades_voters && member->role != ORR_ROLE_WITNESS));
 
-    return orr_member_counts(member) && !member->probe.had_same_slots && !is_gone &&
+    return orr_member_counts(member) && !knows_claims(member) && !is_gone &&
            (may_serve || may_elect_rival(node, member, has_mixed_voters));
 }
 
@@ -222,7 +228,9 @@ begin_hold(OrrNode *node)
     for (size_t i = 0; i < members->count; i++) {
         members->list[i]->probe.had_same_slots = false;
         members->list[i]->probe.serves_same_slots = false;
+        members->list[i]->probe.had_held_slots = false;
     }
+    node->context.held_since = UINT64_MAX;        /* The map has yet to get the claim. */
     orr_vote_state(node)->merging_members_at = 0; /* The reason for the hold is stored, too. */
     note_change(node);
 }
@@ -300,6 +308,7 @@ orr_added_restore(OrrNode *node, OrrBytes facts)
         node->role.unknown_moves == ORR_UNKNOWN_MOVES_NONE) {
         orr_node_note_assignment(node);
     }
+    node->context.held_since = UINT64_MAX;
     restart_wait(node);
 }
 
@@ -313,7 +322,7 @@ has_silent_member(const OrrNode *node)
         const OrrMember *member = members->list[i];
 
         if (member->shard != members->self->shard && orr_member_counts(member) &&
-            member->role != ORR_ROLE_WITNESS && !member->probe.had_same_slots) {
+            member->role != ORR_ROLE_WITNESS && !knows_claims(member)) {
             return true;
         }
     }
@@ -380,7 +389,7 @@ skip_epochs(OrrNode *node, OrrEffects *out)
             return false; /* A grant for that probe would seem to follow the skip. */
         }
         state->skipped_at = node->now.mono_ns;
-        node->context.current_epoch += RIVAL_EPOCHS;
+        node->context.current_epoch += ORR_RIVAL_EPOCHS;
         probe_awaited(node, out);
     }
     return node->role.lease_until >=
@@ -388,9 +397,9 @@ skip_epochs(OrrNode *node, OrrEffects *out)
 }
 
 /* A silent member may have added the same slots, and may return with that claim at any time. So
- * this primary claims them again before it serves, RIVAL_EPOCHS ahead. A rival that has used
- * more epochs still wins. The voters learn of these epochs first: otherwise a claim that a cut
- * has held back would later win over the moves of a successor. Returns false until then. */
+ * this primary claims them again before it serves, ORR_RIVAL_EPOCHS ahead. A rival that has
+ * used more epochs still wins. The voters learn of these epochs first: otherwise a claim that a
+ * cut has held back would later win over the moves of a successor. Returns false until then. */
 static bool
 outbid_silent_rivals(OrrNode *node, OrrEffects *out)
 {
@@ -427,7 +436,7 @@ orr_added_outbid_dead(OrrNode *node, const OrrSlotsRecord *claims, size_t count)
         if (orr_id_equal(&claims[i].shard, own) && !orr_id_is_none(&owner) &&
             !orr_node_is_in_transit(node, claims[i].range.first, NULL) &&
             orr_node_shard_is_dead(node, &owner)) {
-            node->context.current_epoch += RIVAL_EPOCHS;
+            node->context.current_epoch += ORR_RIVAL_EPOCHS;
             return true;
         }
     }
@@ -447,7 +456,7 @@ static bool
 has_confirmed(const OrrMembers *members, const OrrMember *voter, const void *unused)
 {
     (void)unused;
-    return voter == members->self || voter->probe.had_same_slots;
+    return voter == members->self || knows_claims(voter);
 }
 
 /* Voters that lose the claim in a power cut would let the previous owner serve again. */
@@ -476,6 +485,8 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     if (node->slots.added.count == 0) {
         return;
     }
+    node->context.held_since =
+        MIN(node->context.held_since, orr_slotmap_change(node->context.slotmap));
     if (orr_added_meets_lww(node) || orr_node_has_mixed_voters(node) ||
         orr_node_misses_members(node) ||
         (!has_lease && !orr_fence_is_short(node->role.fence)) || !is_stored_by_majority(node)) {

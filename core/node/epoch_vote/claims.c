@@ -75,7 +75,7 @@ orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 
     if (inherited) {
         /* The last gifts of the dead node must lose, also if the voters have forgotten them. */
-        node->context.current_epoch += RIVAL_EPOCHS;
+        node->context.current_epoch += ORR_RIVAL_EPOCHS;
     }
     if (inherited || outbids) {
         skip_to_own_version(node);

@@ -20,11 +20,10 @@
 #ifndef ORR_NODE_EPOCH_VOTE_KIND_H
 #define ORR_NODE_EPOCH_VOTE_KIND_H
 
+#include "election/epoch_vote/epochs.h"
 #include "node/base/coordinator.h"
 #include "node/epoch_vote/heirs.h"
 #include "node/epoch_vote/rounds.h"
-
-#define RIVAL_EPOCHS 16u /* A rival that is cut off may have used this many epochs. */
 
 extern const OrrCoordinator orr_epoch_vote_coordinator;
 

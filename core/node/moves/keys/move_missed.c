@@ -28,6 +28,7 @@
 #include "base/xxh3.h"
 #include "node/data/copies.h"
 #include "node/moves/ranges/ranges.h"
+#include "slotmap/history.h"
 #include "wire/bytes.h"
 
 #define GROUP_SLOTS (ORR_SLOT_COUNT / 64u)
@@ -306,7 +307,7 @@ orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *ques
     OrrMove answer = {.number = question->number};
     bool discards = (question->flags & ORR_CHECK_DISCARD) != 0;
 
-    if (question->version != orr_slotmap_digest(node->context.slotmap) ||
+    if (!orr_slotmap_had_digest(node->context.slotmap, question->version, 0) ||
         !orr_missed_has_safe_drops(node)) {
         return; /* The peer asks again. */
     }
