@@ -20,7 +20,7 @@ cluster:
   shards: {a: n1 n6 n7, b: n2, c: n3, d: n4, e: n5}
   settings: {node-timeout: 1s}
 network:
-  n1 n6 n7 n8 <-> n2..n5: latency 20ms
+  n1 n6 n7 n8 <-> n2..n5: latency 100ms
 timeline:
   - 1s: rebalance slots 3300..6500 to n3 strategy immediate concurrent 1
   - 3s: failover n6 as x

@@ -76,6 +76,15 @@ orr_epoch_vote_has_yielded(const OrrMember *primary, uint64_t epoch)
     return primary != NULL && primary->probe.yielded == epoch;
 }
 
+/* True if only the owner's lease has held up this request. Moves of slots use up epochs while
+ * the owner is asked to yield. */
+static bool
+came_in_time(const EpochVote *self, const OrrMember *candidate, const OrrVoteRequest *request)
+{
+    return request->epoch == self->timely_epoch &&
+           orr_id_equal(&self->timely_for, &candidate->id);
+}
+
 static OrrVoteVerdict
 decide(const EpochVote *self, OrrTime now_ns, const OrrMember *candidate,
        const OrrVoteRequest *request)
@@ -93,11 +102,8 @@ decide(const EpochVote *self, OrrTime now_ns, const OrrMember *candidate,
         return ORR_VOTE_DENIED_UNSETTLED;
     }
     if (!ORR_PLANTED(context->settings, VOTE_TWICE)) {
-        /* Moves use up epochs while the owner is asked to yield. */
-        bool came_in_time = agreed && request->epoch == self->timely_epoch &&
-                            orr_id_equal(&self->timely_for, &candidate->id);
-
-        if ((request->epoch < context->current_epoch && !came_in_time) ||
+        if ((request->epoch < context->current_epoch &&
+             !(agreed && came_in_time(self, candidate, request))) ||
             request->epoch < self->base.vote_epoch) {
             return ORR_VOTE_DENIED_EPOCH_OLD;
         }
@@ -289,6 +295,11 @@ refuse(EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candidate,
     const OrrMembers *members = self->base.context->members;
     const OrrMember *primary = orr_members_primary_of(members, candidate->shard);
 
+    if (verdict == ORR_VOTE_DENIED_EPOCH_OLD && (request->flags & ORR_VOTE_CONSENT) != 0 &&
+        came_in_time(self, candidate, request) && request->epoch >= self->base.vote_epoch) {
+        verdict =
+            ORR_VOTE_DENIED_LEASE; /* The candidate has asked again, and must not give up. */
+    }
     if (request->flags != 0 && !orr_imitates(self->base.context->settings) &&
         (verdict == ORR_VOTE_DENIED_LEASE || verdict == ORR_VOTE_DENIED_JUST_BOOTED)) {
         self->timely_for = candidate->id;

@@ -109,10 +109,11 @@ count_key(OrrNode *node, const OrrCommand *command, size_t index, uint16_t slot,
         !orr_node_is_frozen(node, slot, key)) {
         orr_node_expire_key(node, slot, key);
     }
-    if (missing && G_UNLIKELY(orr_missed_delays_misses(node)) && orr_node_owns(node, slot)) {
+    if ((missing && G_UNLIKELY(orr_missed_delays_misses(node)) && orr_node_owns(node, slot)) ||
+        (writes && deletes(command) && !orr_node_prepare_deletion(node, slot))) {
         result->under_way++;
-    } else if (writes && deletes(command)) {
-        result->under_way += !orr_node_note_deletion(node, slot, key);
+    } else if (missing && writes && deletes(command)) {
+        orr_node_note_deletion(node, slot, key);
     }
     result->keys++;
     result->missing += missing;

@@ -141,7 +141,7 @@ note_missed_deletes(OrrNode *node, const OrrCommandContext *context)
     size_t first = (size_t)command->first_key;
     bool of_fields = strcmp(command->name, "hdel") == 0;
 
-    (void)orr_node_note_deletion(node, context->slot, context->args[first]);
+    orr_node_note_deletion(node, context->slot, context->args[first]);
     if (!of_fields && strcmp(command->name, "del") != 0 &&
         strcmp(command->name, "unlink") != 0) {
         return; /* Under lww no other command deletes what its member lacks. */

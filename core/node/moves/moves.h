@@ -60,9 +60,10 @@ bool orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bo
 /* A client is about to write the key, of which a dead target may have a copy (move_back.c).
  * False: the node cannot list one more key, and the write must wait. */
 bool orr_node_lists_write(OrrNode *node, uint16_t slot, OrrBytes key);
-/* A client deletes the key. Another shard may have it although this node does not. Returns
- * false while that could be forgotten, and the command should wait. */
-bool orr_node_note_deletion(OrrNode *node, uint16_t slot, OrrBytes key);
+/* A command may delete a key of the slot. It must wait while the result is false. */
+bool orr_node_prepare_deletion(OrrNode *node, uint16_t slot);
+/* A client deletes the key. Another shard may have it although this node does not. */
+void orr_node_note_deletion(OrrNode *node, uint16_t slot, OrrBytes key);
 /* True if this node has lately sent the key back to the slot's owner. An ASK for it may be from
  * before that. */
 bool orr_node_has_returned(const OrrNode *node, uint16_t slot, OrrBytes key);

@@ -167,6 +167,7 @@ typedef struct OrrMoveSearch {
     uint64_t groups;    /* A key of these groups has been deleted. */
     uint64_t groups_in_table;
     uint64_t awaited_table; /* Deletes wait until this table is stored; or 0. */
+    OrrTime awaited_until;  /* They wait for the replicas until then. */
     uint64_t void_groups;   /* Any key of these groups may have been deleted. */
 } OrrMoveSearch;
 

@@ -22,7 +22,7 @@
  * deletions in a Bloom filter, and the other shard drops and lists the keys that match. A false
  * positive drops and lists one more key. The table has only the groups of slots that had a
  * deletion, so after a restart or a failover every key of those groups matches. The first
- * DEL of a group waits until the disk and the living replicas have that table.
+ * DEL of a group waits until the disk has that table, and for a moment until the replicas do.
  */
 #include "node/moves/keys/move_missed.h"
 #include "base/xxh3.h"
@@ -52,6 +52,13 @@ is_searching(const OrrNode *node)
     return node->moves->search.is_running && node->moves->reign > 0;
 }
 
+/* Returns when half of the time that a command may wait is over. */
+static OrrTime
+end_of_wait(const OrrNode *node)
+{
+    return node->now.mono_ns + MIN(node->config.settings.node_timeout_ns / 2, WAIT_MAX);
+}
+
 /* Deletions */
 
 bool
@@ -73,9 +80,11 @@ update_table(OrrNode *node, OrrEffects *out)
     }
     if (has_new_group && orr_missed_syncs_table(node) && node->era.kind->streams) {
         search->awaited_table = node->moves->number;
+        search->awaited_until = end_of_wait(node);
     }
 }
 
+/* A replica with a broken disk or link must not stop all deletes. */
 static void
 check_awaited_table(OrrNode *node)
 {
@@ -84,24 +93,31 @@ check_awaited_table(OrrNode *node)
 
     if (table != 0 &&
         (!is_searching(node) ||
-         (moves->on_disk >= table && orr_open_is_known(node, ORR_MATES_ALIVE, table)))) {
+         (moves->on_disk >= table && (node->now.mono_ns >= moves->search.awaited_until ||
+                                      orr_open_is_known(node, ORR_MATES_ALIVE, table))))) {
         moves->search.awaited_table = 0;
         moves->stir = true;
     }
 }
 
 bool
-orr_node_note_deletion(OrrNode *node, uint16_t slot, OrrBytes key)
+orr_node_prepare_deletion(OrrNode *node, uint16_t slot)
 {
-    OrrMoveSearch *search = &node->moves->search;
-
     if (!is_searching(node) || !orr_node_owns(node, slot)) {
         return true;
     }
-    orr_slot_set_put(&search->deleted, bit_of(key), true);
-    search->groups |= group_of(slot);
+    node->moves->search.groups |= group_of(slot);
     update_table(node, node->out);
-    return search->awaited_table == 0;
+    return node->moves->search.awaited_table == 0;
+}
+
+void
+orr_node_note_deletion(OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    if (is_searching(node) && orr_node_owns(node, slot)) {
+        orr_slot_set_put(&node->moves->search.deleted, bit_of(key), true);
+        (void)orr_node_prepare_deletion(node, slot);
+    }
 }
 
 static void
@@ -109,7 +125,7 @@ on_write(OrrNode *node, const OrrRecord *record)
 {
     if ((record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) &&
         !orr_node_is_frozen(node, record->slot, record->key)) {
-        (void)orr_node_note_deletion(node, record->slot, record->key);
+        orr_node_note_deletion(node, record->slot, record->key);
     }
 }
 
@@ -413,8 +429,7 @@ ask_shards(OrrNode *node, OrrEffects *out)
     search->ask_at = node->now.mono_ns + ORR_MOVE_AGAIN;
     question.number = search->number;
     if (search->waits_until == 0 && orr_node_leads(node)) {
-        search->waits_until =
-            node->now.mono_ns + MIN(node->config.settings.node_timeout_ns / 2, WAIT_MAX);
+        search->waits_until = end_of_wait(node);
     } else if (search->waits_until > 0 && node->now.mono_ns >= search->waits_until) {
         search->waits_until = -1;
         node->moves->stir = true;
