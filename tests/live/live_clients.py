@@ -89,7 +89,7 @@ class Client:
         try:
             self.process.stdin.write(b"stop\n")
             self.process.stdin.close()
-            self.process.wait(30)
+            self.process.wait(150)  # The client reads all its writes back.
         except (OSError, subprocess.TimeoutExpired):
             self.process.kill()
         self.reader.join(5)

@@ -190,7 +190,10 @@ test_hunt_draws_small_runs(void)
 
         g_assert(scenario != NULL);
         for (unsigned i = 0; i < scenario->fleet_count; i++) {
-            clients += scenario->fleets[i].clients;
+            const SimFleet *fleet = &scenario->fleets[i];
+
+            /* The clients that stop just after a fault run for less than a second. */
+            clients += fleet->to_ns - fleet->from_ns < ORR_NS_PER_S ? 0 : fleet->clients;
         }
         T_TRUE(clients <= 5);
         T_TRUE(scenario->shard_count <= 4);

@@ -27,6 +27,15 @@ read_commit(const OrrPersist *persist)
     return commit;
 }
 
+/* Returns 0 if STATE has no such value. */
+static uint64_t
+read_number(const OrrPersist *persist, uint8_t tag)
+{
+    OrrReader value = value_of(persist->state, tag);
+
+    return orr_take_u64(&value);
+}
+
 static void
 read_state(const OrrPersist *persist, OrrSavedState *saved)
 {
@@ -35,14 +44,8 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     OrrReader epoch = value_of(persist->state, TAG_EPOCH);
     OrrReader vote = value_of(persist->state, TAG_VOTE);
     OrrReader shard = value_of(persist->state, TAG_SHARD);
-    OrrReader forgotten_at = value_of(persist->state, TAG_FORGOTTEN_AT);
     OrrReader voters = value_of(persist->state, TAG_VOTERS);
-    OrrReader held = value_of(persist->state, TAG_HELD);
-    OrrReader length = value_of(persist->state, TAG_LEASE_LENGTH);
-    OrrReader host_ahead = value_of(persist->state, TAG_HOST_AHEAD);
-    OrrReader elected = value_of(persist->state, TAG_ELECTED);
     OrrReader next_primary = value_of(persist->state, TAG_NEXT_PRIMARY);
-    OrrReader last_led = value_of(persist->state, TAG_LAST_LED);
     OrrReader settings = value_of(persist->state, TAG_SETTINGS);
     OrrFact fact;
 
@@ -71,17 +74,17 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->claims = value_of(persist->state, TAG_CLAIMS).rest;
     saved->departed = value_of(persist->state, TAG_DEPARTED).rest;
     saved->forgotten = value_of(persist->state, TAG_FORGOTTEN).rest;
-    saved->forgotten_ms = (int64_t)orr_take_u64(&forgotten_at);
+    saved->forgotten_ms = (int64_t)read_number(persist, TAG_FORGOTTEN_AT);
     if (!voters.failed) {
         saved->voters = orr_take_u32(&voters);
         saved->new_voter = orr_take_u8(&voters) != 0;
         saved->max_seats = orr_take_u32(&voters);
     }
-    saved->lease_length = orr_take_u64(&length);
-    saved->host_ahead_ms = (int64_t)orr_take_u64(&host_ahead);
-    saved->held = orr_take_u64(&held);
-    saved->elected = orr_take_u64(&elected);
-    saved->last_led = orr_take_u64(&last_led);
+    saved->lease_length = read_number(persist, TAG_LEASE_LENGTH);
+    saved->host_ahead_ms = (int64_t)read_number(persist, TAG_HOST_AHEAD);
+    saved->held = read_number(persist, TAG_HELD);
+    saved->elected = read_number(persist, TAG_ELECTED);
+    saved->last_led = read_number(persist, TAG_LAST_LED);
     if (orr_take_u64(&next_primary) == saved->boots) {
         saved->next_primary = orr_take_id(&next_primary);
     }
