@@ -441,6 +441,20 @@ note_merging(OrrTime now_ns, OrrProbe *probe, const OrrMessage *message)
     }
 }
 
+/* Under lww each member serves. Its digest of members shows that it did not send the pulse as a
+ * member of another shard. */
+static bool
+serves_our_shard(const OrrContext *context, const OrrMember *peer, const OrrPulse *pulse)
+{
+    bool is_primary = (pulse->flags & ORR_PULSE_PRIMARY) != 0 && orr_member_is_primary(peer);
+    bool merges = context->merges && (pulse->more_flags & ORR_PULSE_MERGES) != 0 &&
+                  pulse->members_digest == orr_members_digest(context->members);
+
+    return (is_primary || merges) && peer->shard == context->members->self->shard &&
+           (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
+           pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
+}
+
 static void
 note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                    const OrrMessage *message)
@@ -483,11 +497,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     peer->probe.had_held_slots |=
         context->holds_slots &&
         orr_slotmap_had_digest(context->slotmap, pulse->slots_digest, context->held_since);
-    peer->probe.serves_same_slots |=
-        same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
-        peer->shard == detector->context->members->self->shard && orr_member_is_primary(peer) &&
-        (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
-        pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
+    peer->probe.serves_same_slots |= same_slots && serves_our_shard(context, peer, pulse);
     if (is_complete) {
         peer->probe.disk_failed = (pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0;
         note_merging(now_ns, &peer->probe, message);

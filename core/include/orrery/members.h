@@ -115,7 +115,7 @@ typedef struct OrrProbe {
     bool new_voter;         /* it reports that it became a voter recently */
     bool was_new_voter;     /* It has reported that since its admission. */
     bool had_same_slots;    /* it has reported the slot map that this node had at that time */
-    bool serves_same_slots; /* It has done so as our primary, and held back no slot. */
+    bool serves_same_slots; /* It has done so while it served all slots of our shard. */
     bool merges;            /* It has said that it runs lww, or this node must assume that. */
     bool is_replica;        /* Its latest probe or answer said that it is no primary. */
     /* It was a replica when this node was elected, and has not said so since. */

@@ -15,8 +15,9 @@
  * then need have no voter in common.
  *
  * The hold is stored, so it outlasts a restart. The other members of the shard cannot tell an
- * added slot from one that has moved. So they hold all that it gains, until their primary
- * reports that it serves these slots. A successor that has no such report waits by itself. */
+ * added slot from one that has moved. So they hold all that it gains, until their primary or,
+ * under lww, any mate reports that it serves these slots. A successor that has no such report
+ * waits by itself. */
 #include "base/like.h"
 #include "election/epoch_vote/lease.h"
 #include "election/kinds.h"
@@ -160,7 +161,7 @@ may_be_held_by(const OrrNode *node, uint16_t slot, const OrrId *owner)
 }
 
 static bool
-is_served_by_primary(const OrrNode *node)
+is_served_by_mate(const OrrNode *node)
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
@@ -498,7 +499,7 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     }
     has_waited = (knows_members(node) && !orr_node_knows_minority(node) && !has_rival(node) &&
                   !must_outbid_later(node)) ||
-                 is_served_by_primary(node) ||
+                 is_served_by_mate(node) ||
                  (has_lease && node->now.mono_ns >= orr_vote_state(node)->added_until);
     if (has_waited && outbid_silent_rivals(node, out)) {
         node->slots.added = (OrrSlotSet){0};
