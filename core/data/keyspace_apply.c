@@ -213,17 +213,39 @@ record_is_valid(const OrrRecord *record)
            record->expire_version <= record->version;
 }
 
+static void
+note_delete(OrrKeyspace *keyspace, const OrrRecord *record)
+{
+    OrrVersion *last = &keyspace->last_deletes[record->slot / ORR_DELETE_GROUP_SLOTS];
+
+    *last = MAX(*last, record->version);
+}
+
+uint64_t
+orr_keyspace_deleted_since(const OrrKeyspace *keyspace, OrrVersion version)
+{
+    uint64_t groups = 0;
+
+    for (uint32_t i = 0; i < ORR_DELETE_GROUPS; i++) {
+        groups |= (uint64_t)(keyspace->last_deletes[i] >= version) << i;
+    }
+    return groups;
+}
+
 OrrStatus
 orr_apply_kind(OrrKeyspace *keyspace, const OrrRecord *record)
 {
     switch (record->kind) {
     case ORR_RECORD_STRING:
         return apply_string(keyspace, record);
-    case ORR_RECORD_HASH_FIELD:
     case ORR_RECORD_DELETE_FIELD:
+        note_delete(keyspace, record);
+        return orr_hash_apply(keyspace, record);
+    case ORR_RECORD_HASH_FIELD:
     case ORR_RECORD_EXPIRE_FIELD:
         return orr_hash_apply(keyspace, record);
     case ORR_RECORD_DELETE:
+        note_delete(keyspace, record);
         return orr_apply_delete(keyspace, record->slot, record->key, record->version);
     case ORR_RECORD_EXPIRE:
         return apply_expire(keyspace, record);

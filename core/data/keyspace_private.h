@@ -2,6 +2,7 @@
 #ifndef ORR_DATA_KEYSPACE_PRIVATE_H
 #define ORR_DATA_KEYSPACE_PRIVATE_H
 
+#include "data/keyspace_replay.h"
 #include "data/keyspace_share.h"
 #include "data/table.h"
 
@@ -74,6 +75,7 @@ struct OrrKeyspace {
     /* For each slot the version up to which a FLUSH has deleted everything; NULL: none has, or
      * deletions are not kept. */
     OrrVersion *floors;
+    OrrVersion last_deletes[ORR_DELETE_GROUPS]; /* See orr_keyspace_deleted_since(). */
     OrrAccess access;
     uint32_t access_clock;
     uint32_t access_coin;

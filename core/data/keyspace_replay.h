@@ -4,9 +4,15 @@
 
 #include <orrery/keyspace.h>
 
+#define ORR_DELETE_GROUPS 64u
+#define ORR_DELETE_GROUP_SLOTS (ORR_KEYSPACE_SLOTS / ORR_DELETE_GROUPS)
+
 /* Applies the record, unless the keyspace has newer data. A hash whose newer fields survive a
  * delete does not remember that delete, because a move may bring older versions after it. */
 void orr_keyspace_replay(OrrKeyspace *keyspace, const OrrRecord *record);
+/* Returns a bit for each group of slots in which a record of at least this version has deleted
+ * a key or a field. A FLUSH does not count, nor does a delete that a loaded snapshot covers. */
+uint64_t orr_keyspace_deleted_since(const OrrKeyspace *keyspace, OrrVersion version);
 /* Frees removed entries until a record fits. Returns false if 16 GiB are still in use. */
 bool orr_keyspace_make_room(OrrKeyspace *keyspace);
 /* Applies a record that must not be lost. Aborts with a message if no room can be made. */

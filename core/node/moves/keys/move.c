@@ -76,7 +76,7 @@ leave_shard(OrrNode *node, OrrEffects *out)
     moves->called_off = node->strays.assigned = (OrrSlotSet){0};
     orr_missed_end(&moves->search);
     moves->guards = (OrrMoveGuards){0};
-    moves->epoch = node->strays.dropped_until = 0;
+    moves->epoch = moves->map_digest = node->strays.dropped_until = 0;
     moves->in_batch = was_in_batch;
     if (moves->number > 0) {
         g_autoptr(GByteArray) table = orr_open_encode(node);

@@ -166,9 +166,10 @@ typedef struct OrrMoveSearch {
     OrrSlotSet deleted; /* the bits of the Bloom filter */
     uint64_t groups;    /* A key of these groups has been deleted. */
     uint64_t groups_in_table;
-    uint64_t awaited_table; /* Deletes wait until this table is stored; or 0. */
-    OrrTime awaited_until;  /* They wait for the replicas until then. */
-    uint64_t void_groups;   /* Any key of these groups may have been deleted. */
+    OrrVersion unnoted_from; /* The table may lack deletes from this version on; or 0. */
+    uint64_t awaited_table;  /* Deletes wait until this table is stored; or 0. */
+    OrrTime awaited_until;   /* They wait for the replicas until then. */
+    uint64_t void_groups;    /* Any key of these groups may have been deleted. */
 } OrrMoveSearch;
 
 /* These fields of the table guard the return of a slot. The first three are from OrrStrays. */

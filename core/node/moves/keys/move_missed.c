@@ -21,17 +21,19 @@
  * A key that a client deletes during the search must not come back. So the owner notes its
  * deletions in a Bloom filter, and the other shard drops and lists the keys that match. A false
  * positive drops and lists one more key. The table has only the groups of slots that had a
- * deletion, so after a restart or a failover every key of those groups matches. The first
- * DEL of a group waits until the disk has that table, and for a moment until the replicas do.
- */
+ * deletion, so after a restart or a failover every key of those groups matches. So does every
+ * key of a group in which the log has a delete that is newer than the table. A delete that
+ * finds nothing leaves no record, so the first one of a group waits until the disk has the
+ * table, and for a moment until the replicas do. */
 #include "node/moves/keys/move_missed.h"
 #include "base/xxh3.h"
+#include "data/keyspace_replay.h"
 #include "node/data/copies.h"
 #include "node/moves/ranges/ranges.h"
 #include "slotmap/history.h"
 #include "wire/bytes.h"
 
-#define GROUP_SLOTS (ORR_SLOT_COUNT / 64u)
+#define GROUP_SLOTS ORR_DELETE_GROUP_SLOTS
 #define WAIT_MAX ORR_NS_PER_S
 
 static uint32_t
@@ -71,10 +73,16 @@ static void
 update_table(OrrNode *node, OrrEffects *out)
 {
     OrrMoveSearch *search = &node->moves->search;
-    bool has_new_group = search->groups != search->groups_in_table;
+    bool has_new_group;
 
+    if (!search->is_in_table && search->unnoted_from != 0) {
+        search->void_groups |= orr_keyspace_deleted_since(node->keyspace, search->unnoted_from);
+        search->groups |= search->void_groups;
+    }
+    has_new_group = search->groups != search->groups_in_table;
     if (!search->is_in_table || has_new_group) {
         search->is_in_table = true;
+        search->unnoted_from = orr_keyspace_version(node->keyspace) + 1;
         search->groups_in_table = search->groups;
         orr_open_changed(node, out);
     }
@@ -100,15 +108,25 @@ check_awaited_table(OrrNode *node)
     }
 }
 
+static bool
+prepare_groups(OrrNode *node, uint64_t groups)
+{
+    node->moves->search.groups |= groups;
+    update_table(node, node->out);
+    return node->moves->search.awaited_table == 0;
+}
+
 bool
 orr_node_prepare_deletion(OrrNode *node, uint16_t slot)
 {
-    if (!is_searching(node) || !orr_node_owns(node, slot)) {
-        return true;
-    }
-    node->moves->search.groups |= group_of(slot);
-    update_table(node, node->out);
-    return node->moves->search.awaited_table == 0;
+    return !is_searching(node) || !orr_node_owns(node, slot) ||
+           prepare_groups(node, group_of(slot));
+}
+
+bool
+orr_node_prepare_flush(OrrNode *node)
+{
+    return !is_searching(node) || prepare_groups(node, UINT64_MAX);
 }
 
 void

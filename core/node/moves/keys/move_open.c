@@ -23,7 +23,8 @@
 #define DROPPED 15u
 #define EXPORTED 16u
 #define EXPORTED_UNTIL 17u
-#define FOUND 18u /* This state marks a slot of OrrMoveSearch.found. */
+#define FOUND 18u   /* This state marks a slot of OrrMoveSearch.found. */
+#define UNNOTED 19u /* The version of this state is OrrMoveSearch.unnoted_from. */
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -149,6 +150,7 @@ orr_open_encode(const OrrNode *node)
     }
     if (moves->search.is_running) {
         orr_open_add_entry(bytes, 0, SEARCH, &ORR_ID_NONE, moves->search.groups);
+        orr_open_add_entry(bytes, 0, UNNOTED, &ORR_ID_NONE, moves->search.unnoted_from);
     }
     for (uint16_t slot = 0; moves->search.found.count > 0 && slot < ORR_SLOT_COUNT; slot++) {
         if (orr_slot_set_has(&moves->search.found, slot)) {
@@ -243,6 +245,8 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
         } else if (state == SEARCH) {
             moves->search.is_running = true;
             moves->search.groups = moves->search.void_groups = version;
+        } else if (state == UNNOTED) {
+            moves->search.unnoted_from = version;
         } else if (slot < ORR_SLOT_COUNT && state == FOUND) {
             orr_slot_set_put(&moves->search.found, slot, true);
         } else if (state == ASSIGNED) {
