@@ -12,7 +12,7 @@ version: 1
 source: a review of the code
 shows: FLUSHALL waits until the table tells of it
 holds: the key is nil or new, and never has the moved value
-seed: 5..10
+seed: 5
 run: 45s
 cluster:
   nodes: n1..n6

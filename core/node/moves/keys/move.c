@@ -414,7 +414,8 @@ follow_role(OrrNode *node, OrrEffects *out)
     }
     moves->reign = reign;
     node->coordinator->notice(node, ORR_NOTICE_REIGN, out);
-    moves->thrown = 0;
+    /* A replica may still have a copy that was thrown away before this reign. */
+    moves->thrown = moves->number > 0 ? orr_replication_offset(node->replication) : 0;
     moves->reign_offset = 0;
     g_array_set_size(moves->offers, 0);
     g_array_set_size(moves->mates, 0);

@@ -424,6 +424,8 @@ const char *orr_open_why_unknown(const OrrNode *node);
 
 /* orr_node_is_safe() for these replicas; a cache does not wait for them. */
 bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
+/* True if no disk or replica has a copy any more that this node threw away. */
+bool orr_mates_are_clean(OrrNode *node, OrrEffects *out);
 /* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */
 bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
 /* Moves do not wait for a replica that starts no election before it has caught up. So it must
@@ -503,8 +505,6 @@ bool orr_in_reveal_hashes(OrrNode *node, const OrrArrival *arrival, OrrEffects *
 void orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 void orr_in_on_commit(OrrNode *node, OrrMember *peer, const OrrMove *move);
 void orr_in_on_abort(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
-/* True if no disk or replica has a copy any more that this node threw away. */
-bool orr_in_is_clean(OrrNode *node, OrrEffects *out);
 /* Asks the shard at once about what has come of that slot, if anything has and is not handed
  * over yet. */
 bool orr_in_hurry(OrrNode *node, const OrrId *shard, uint16_t slot);

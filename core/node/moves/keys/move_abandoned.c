@@ -2,9 +2,8 @@
  *
  * The source lists each key of such a slot before a client writes it (move_dead.c), and rolls
  * the move back when the target returns (move_back.c). That list is incomplete once the slot is
- * flushed, or moves to a third shard, or the target is forgotten. The move is then outdated: a
- * target that returns puts its keys into the loss ledger (ORR_CHECK_DISCARD).
- */
+ * flushed, or the target is forgotten, or a cache passes the slot on. The move is then
+ * outdated: a target that returns puts its keys into the loss ledger (ORR_CHECK_DISCARD). */
 #include "node/moves/keys/move_missed.h"
 
 #include "node/moves/ranges/ranges.h"

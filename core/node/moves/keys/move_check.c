@@ -263,7 +263,7 @@ tell_source(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
     OrrMove move = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
 
     if (open->wanted != 0 && !open->returns_keys && primary != NULL &&
-        orr_id_equal(&primary->id, &open->wanted_by) && orr_in_is_clean(node, out)) {
+        orr_id_equal(&primary->id, &open->wanted_by) && orr_mates_are_clean(node, out)) {
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECKED, &move,
                       orr_node_promised(node, NULL, 0, out));
     }

@@ -149,19 +149,6 @@ delete_copy(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
     node->moves->thrown = orr_replication_offset(node->replication);
 }
 
-bool
-orr_in_is_clean(OrrNode *node, OrrEffects *out)
-{
-    if (node->moves->thrown > 0 &&
-        (!orr_move_is_synced(node, node->moves->thrown, out) ||
-         !orr_mates_have(node, ORR_MATES_ELECTABLE, node->moves->thrown))) {
-        orr_replication_ask_acks(node->replication, node->now, out);
-        return false;
-    }
-    node->moves->thrown = 0;
-    return true;
-}
-
 static void
 throw_away(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
 {
@@ -585,7 +572,7 @@ orr_in_on_abort(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
         return; /* what the primary before this one had taken is still to be found */
     }
     note_done(node->moves, &peer->id, move->number);
-    if (orr_in_is_clean(node, out)) { /* or it asks again */
+    if (orr_mates_are_clean(node, out)) { /* or it asks again */
         orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_ABORTED, &answer,
                       orr_node_promised(node, NULL, 0, out));
     }

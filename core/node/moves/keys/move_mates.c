@@ -79,6 +79,21 @@ orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
            orr_node_is_safe(node, offset, (OrrHolders){.all = set});
 }
 
+bool
+orr_mates_are_clean(OrrNode *node, OrrEffects *out)
+{
+    uint64_t until = MIN(node->moves->thrown, orr_replication_offset(node->replication));
+
+    if (until > 0 && node->era.kind->streams &&
+        (!orr_move_is_synced(node, until, out) ||
+         !orr_mates_have(node, ORR_MATES_ELECTABLE, until))) {
+        orr_replication_ask_acks(node->replication, node->now, out);
+        return false;
+    }
+    node->moves->thrown = 0;
+    return true;
+}
+
 uint64_t
 orr_mates_slots_digest(const OrrNode *node)
 {

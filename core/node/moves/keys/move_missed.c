@@ -192,6 +192,14 @@ is_silent(const OrrNode *node, const OrrShard *shard)
            awaits(node, &shard->id);
 }
 
+static void
+name_member(const OrrNode *node, const OrrShard *shard, char id[ORR_ID_HEX_SIZE + 1])
+{
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
+
+    orr_id_format(primary != NULL ? &primary->id : &first_member(shard)->id, id);
+}
+
 /* A cache must be able to pass slots on while nodes are dead. */
 static bool
 find_silent(const OrrNode *node, bool counts_emptied, char id[ORR_ID_HEX_SIZE + 1])
@@ -204,9 +212,28 @@ find_silent(const OrrNode *node, bool counts_emptied, char id[ORR_ID_HEX_SIZE + 
 
         if (is_silent(node, shard) &&
             (counts_emptied || !orr_move_shard_has_ended(node, &shard->id))) {
-            const OrrMember *primary = orr_members_primary_of(members, shard);
+            name_member(node, shard, id);
+            return true;
+        }
+    }
+    return false;
+}
 
-            orr_id_format(primary != NULL ? &primary->id : &first_member(shard)->id, id);
+/* The next owner would not know which keys clients have deleted since a move was abandoned. */
+bool
+orr_missed_find_abandoned(const OrrNode *node, OrrSlotRange range, const OrrId *next_owner,
+                          char id[ORR_ID_HEX_SIZE + 1])
+{
+    const GArray *moves = node->moves->abandoned;
+
+    for (guint i = 0; i < moves->len && !orr_node_may_lose_data(node); i++) {
+        const OrrAbandoned *move = &g_array_index(moves, OrrAbandoned, i);
+        const OrrShard *shard = orr_members_shard(node->context.members, &move->shard);
+
+        if (move->slot >= range.first && move->slot <= range.last && shard != NULL &&
+            first_member(shard) != NULL && !orr_id_equal(&move->shard, next_owner) &&
+            orr_node_owns(node, move->slot)) {
+            name_member(node, shard, id);
             return true;
         }
     }
@@ -226,10 +253,13 @@ orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range, char id[ORR_I
     for (uint32_t slot = range.first; slot <= range.last; slot++) {
         if (orr_slot_set_has(&node->strays.assigned, slot) &&
             !orr_slot_set_has(&node->slots.added, slot)) {
-            return find_silent(node, true, id);
+            if (find_silent(node, true, id)) {
+                return true;
+            }
+            break;
         }
     }
-    return false;
+    return orr_missed_find_abandoned(node, range, &ORR_ID_NONE, id);
 }
 
 bool
@@ -248,7 +278,8 @@ orr_missed_holds_up(const OrrNode *node, const OrrId *target, uint16_t slot)
 
     return orr_missed_has(node, target, slot) ||
            (orr_node_owns(node, slot) && orr_open_find(node->moves, slot) == NULL &&
-            orr_missed_find_silent(node, silent));
+            (orr_missed_find_silent(node, silent) ||
+             orr_missed_find_abandoned(node, (OrrSlotRange){slot, slot}, target, silent)));
 }
 
 bool
@@ -360,7 +391,7 @@ orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *ques
             g_byte_array_append(body, text, sizeof text);
         }
     }
-    if (!discards || orr_in_is_clean(node, out)) {
+    if (!discards || orr_mates_are_clean(node, out)) {
         answer.body = orr_bytes(body->data, body->len);
         orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
     }

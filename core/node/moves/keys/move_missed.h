@@ -10,7 +10,11 @@
 
 /* True if no slot may leave, because the shard of node `id` has not answered. */
 bool orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
-/* True if this shard has taken and served some of the slots, and node `id` may have older keys.
+/* True if node `id`, which is not of the next owner, has keys of an abandoned move of the
+ * slots. */
+bool orr_missed_find_abandoned(const OrrNode *node, OrrSlotRange range, const OrrId *next_owner,
+                               char id[ORR_ID_HEX_SIZE + 1]);
+/* True if this shard has served some of the slots, and node `id` may have older keys of them.
  */
 bool orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range,
                                char id[ORR_ID_HEX_SIZE + 1]);

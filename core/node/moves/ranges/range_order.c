@@ -93,6 +93,12 @@ orr_range_is_closed(const OrrNode *node, const GArray *slots, OrrRangeRefusal *r
         orr_missed_find_silent(node, silent)) {
         return orr_range_refuse(refusal, ORR_RANGE_CONFLICT, ORR_SHARD_SILENT, silent);
     }
+    for (guint i = 0; i < slots->len; i++) {
+        if (orr_missed_find_abandoned(node, g_array_index(slots, OrrSlotRange, i), &ORR_ID_NONE,
+                                      silent)) {
+            return orr_range_refuse(refusal, ORR_RANGE_CONFLICT, ORR_SHARD_SILENT, silent);
+        }
+    }
     for (guint i = 0; i < node->moves->open->len; i++) {
         const OrrOpenSlot *open = &g_array_index(node->moves->open, OrrOpenSlot, i);
 
