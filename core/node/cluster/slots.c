@@ -237,18 +237,21 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
     sync_drops(node, before, out);
 }
 
+bool
+orr_node_is_left_behind(const OrrNode *node)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+    const OrrMember *former = own->slot_count == 0 && node->era.kind->streams
+                                  ? orr_members_find(node->context.members, &own->primary)
+                                  : NULL;
+
+    return former != NULL && former->shard != own && orr_member_counts(former);
+}
+
 void
 orr_node_drop_abandoned_copy(OrrNode *node, OrrEffects *out)
 {
-    const OrrShard *own = orr_node_self(node)->shard;
-    const OrrMember *former = NULL;
-
-    if (own->slot_count > 0 || !node->era.kind->streams ||
-        orr_keyspace_count(node->keyspace) == 0) {
-        return;
-    }
-    former = orr_members_find(node->context.members, &own->primary);
-    if (former == NULL || former->shard == own || !orr_member_counts(former)) {
+    if (!orr_node_is_left_behind(node) || orr_keyspace_count(node->keyspace) == 0) {
         return;
     }
     for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;

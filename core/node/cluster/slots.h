@@ -63,8 +63,10 @@ bool orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t v
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
-/* A replica lists and drops its keys if other shards own their slots, and its primary has left
- * for another shard. No primary would ever delete them. */
+/* True if this replica's shard has no slots, and its primary has left for another shard. */
+bool orr_node_is_left_behind(const OrrNode *node);
+/* Such a replica lists and drops its keys if other shards own their slots. No primary would
+ * ever delete them. */
 void orr_node_drop_abandoned_copy(OrrNode *node, OrrEffects *out);
 /* If this primary has replaced one that it never followed, it lists its keys and deletes of
  * these slots in the ledger. That primary has given the slots away without them. */

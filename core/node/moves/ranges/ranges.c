@@ -577,6 +577,12 @@ orr_ranges_settle(OrrNode *node, OrrEffects *out)
     }
     if (tick && ranges->reign == 0) {
         ask_for_table(node);
+        /* A primary leaves its shard only after its moves, so this replica has missed their
+         * end. */
+        if (orr_node_is_left_behind(node) && orr_node_range_totals(node).imports_running == 0) {
+            orr_ranges_reset(node, out);
+            orr_open_changed(node, out);
+        }
     }
     for (int round = 0; round == 0 || (ranges->due && round < ROUNDS_MAX); round++) {
         bool news = tick || ranges->due || ranges->change_seen != node->change;
