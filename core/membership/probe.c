@@ -491,9 +491,9 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     }
     peer->probe.slots_digest = pulse->slots_digest;
     peer->probe.had_same_slots |= same_slots;
-    peer->probe.had_known_map =
-        peer->probe.had_known_map ||
-        (same_members && orr_slotmap_had_digest(context->slotmap, pulse->slots_digest, 0));
+    if (same_members && orr_slotmap_had_digest(context->slotmap, pulse->slots_digest, 0)) {
+        peer->probe.known_map_at = now_ns;
+    }
     peer->probe.had_held_slots |=
         context->holds_slots &&
         orr_slotmap_had_digest(context->slotmap, pulse->slots_digest, context->held_since);

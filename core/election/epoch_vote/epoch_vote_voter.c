@@ -351,6 +351,8 @@ orr_epoch_vote_on_request(EpochVote *self, OrrNow now, OrrMember *candidate,
         refuse(self, verdict, candidate, request, out);
         return;
     }
+    context->voted_at =
+        self->base.vote_epoch != request->epoch ? now.mono_ns : context->voted_at;
     self->base.vote_epoch = request->epoch;
     self->base.vote_for = candidate->id;
     if (self->state == WAITING && candidate->shard == context->members->self->shard) {

@@ -155,6 +155,8 @@ typedef struct OrrProbe {
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */
     /* At this time it last reported the members and slots that this node knew; or 0. */
     OrrTime same_map_at;
+    /* At this time it last reported the same members, and slots that this node knew; or 0. */
+    OrrTime known_map_at;
     OrrTime merged_at;    /* It last said at this time that it runs lww; or 0. */
     OrrTime same_bans_at; /* It then knew the same members, and had stored all bans. */
     /* These are the sending times of the last probes with ORR_PULSE_MERGES that went to the
@@ -182,7 +184,6 @@ typedef struct OrrProbe {
     bool had_unsaved_slots;
     bool had_unsaved_epoch;  /* It gave its latest grant without storing this node's epoch. */
     bool had_unsaved_offset; /* Its latest answer had OrrPulse.has_unsaved_offset. */
-    bool had_known_map;      /* This node has known all members and slots that it reported. */
     bool had_held_slots; /* It has reported a map with the claims that this node holds back. */
     uint64_t slots_digest; /* Its latest probe or answer had this digest of the slot map. */
     bool has_rough_clock;  /* Its latest answer was too slow to confirm this node's clock. */

@@ -32,7 +32,7 @@ is_unheard(const OrrNode *node, const OrrMember *member)
 {
     return member != orr_node_self(node) &&
            orr_members_is_voter(node->context.members, member) &&
-           !member->probe.had_known_map && member->probe.refused_since == 0;
+           member->probe.known_map_at == 0 && member->probe.refused_since == 0;
 }
 
 static bool

@@ -3,6 +3,7 @@
 #include "membership/members.h"
 #include "membership/tell.h"
 #include "node/data/copies.h"
+#include "slotmap/history.h"
 
 /* The first probe after a start lacks the settings, so only the second answer confirms them. */
 #define CONFIRMING_ANSWERS 2u
@@ -268,7 +269,8 @@ note_lww(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *
         (pulse->probe == (uint64_t)peer->probe.announced.sent ||
          !orr_member_announced(peer, ORR_CAN_READ_FIELDS))) {
         peer->probe.announced.answered = (OrrTime)pulse->probe;
-        if (pulse->slots_digest == orr_slotmap_digest(node->context.slotmap)) {
+        if (orr_slotmap_had_digest(node->context.slotmap, pulse->slots_digest,
+                                   node->era.announced_change)) {
             peer->probe.announced.confirmed = peer->probe.announced.answered;
         }
     }

@@ -68,7 +68,7 @@ orr_restored_on_pulse(OrrNode *node, OrrMember *peer, const OrrMessage *message)
     probe->restore.applied = pulse->log.applied;
     probe->restore.trusts_data = pulse->restore_stage < ORR_RESTORE_ASKS_SHARD;
     /* A peer with a Raft log confirms the map only through that log. */
-    if (probe->same_map_at == node->now.mono_ns && pulse->log.id == 0) {
+    if (probe->known_map_at == node->now.mono_ns && pulse->log.id == 0) {
         probe->restore.has_same_map = true;
         probe->restore.confirms_map = pulse->restore_stage < ORR_RESTORE_ASKS_MAP;
     }

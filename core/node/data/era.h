@@ -168,6 +168,7 @@ typedef struct OrrEraState {
     bool is_outdated;    /* A silent mate may have a later era than this member of lww. */
     bool is_listening;   /* A member of lww has just started, and its commands wait. */
     bool announces_lww;  /* This primary is about to begin lww, and its probes say so. */
+    uint64_t announced_change; /* orr_slotmap_change() when that began */
     /* NULL until this node, its files or another member of its shard name a second kind. */
     const OrrEraChange *change;
 } OrrEraState;

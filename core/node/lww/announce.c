@@ -72,7 +72,10 @@ orr_era_announce(OrrNode *node, bool continues, OrrEffects *out)
         return false;
     }
     node->context.merges = node->era.announces_lww = true;
-    self->announced_at = continues ? self->announced_at : node->now.mono_ns;
+    if (!continues) {
+        self->announced_at = node->now.mono_ns;
+        node->era.announced_change = orr_slotmap_change(node->context.slotmap);
+    }
     if (!probe_others(node, self->announced_at, out)) {
         self->obstacle = "other shards have yet to store the change";
         return false;

@@ -27,12 +27,12 @@ ask_for_sources(OrrNode *node)
 }
 
 static bool
-has_same_map(const OrrMembers *members, const OrrMember *member, const void *context)
+has_known_map(const OrrMembers *members, const OrrMember *member, const void *context)
 {
     const OrrLwwInside *self = context;
 
     return member == members->self ||
-           (member != NULL && member->probe.same_map_at >= self->challenged_at);
+           (member != NULL && member->probe.known_map_at >= self->challenged_at);
 }
 
 /* Only a primary begins an era, so two members that were forgotten cannot vouch for each other.
@@ -54,9 +54,9 @@ knows_era(const OrrNode *node)
         has_heard_all &= has_answered;
         has_heard_primary |= has_answered && orr_id_equal(&mate->id, primary) &&
                              (mate->flags & ORR_ERA_PRIMARY) != 0 &&
-                             has_same_map(members, orr_members_find(members, primary), self);
+                             has_known_map(members, orr_members_find(members, primary), self);
     }
-    has_heard_all &= orr_members_agree(members, has_same_map, self);
+    has_heard_all &= orr_members_agree(members, has_known_map, self);
     return (has_heard_all || has_heard_primary) && self->heard.number <= self->era.number;
 }
 

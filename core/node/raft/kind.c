@@ -347,7 +347,7 @@ on_dissolve(OrrNode *node, const OrrMember *peer, const OrrMove *head, OrrEffect
 }
 
 void
-orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log)
+orr_consensus_hear_of_log(OrrNode *node, OrrMember *peer, const OrrPulseLog *log)
 {
     OrrConsensus *self = node->consensus;
 
@@ -363,6 +363,8 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
         self->greatest_index = MAX(self->greatest_index, log->applied);
         if (log->applied > self->map->index) {
             orr_raft_log_fetch(node, peer);
+        } else if (self->joined && log->applied > 0) {
+            peer->probe.known_map_at = node->now.mono_ns;
         }
     } else if (log->id != 0 && log->id == self->saved.left_log) {
         OrrMove head = {.version = log->id, .number = orr_raft_status(self->log.raft).log_id};

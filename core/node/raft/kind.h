@@ -343,7 +343,7 @@ void orr_consensus_send(OrrNode *node, const OrrMember *to, OrrConsensusMessage 
 /* The head of a message about the log. */
 OrrMove orr_consensus_head(const OrrNode *node, OrrBytes body);
 /* A member reports the id of its log and its applied index. */
-void orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log);
+void orr_consensus_hear_of_log(OrrNode *node, OrrMember *peer, const OrrPulseLog *log);
 /* A number above 0 that no other process is likely to draw. */
 uint64_t orr_consensus_nonce(OrrNode *node);
 

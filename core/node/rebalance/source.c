@@ -397,6 +397,15 @@ choose_target(OrrNode *node)
     return false;
 }
 
+/* The next move would take an epoch above the candidate's. If it reached the other voters
+ * before the candidate's request, they would refuse that request. */
+static bool
+has_just_voted(const OrrNode *node)
+{
+    return node->context.voted_at != 0 &&
+           node->now.mono_ns < node->context.voted_at + orr_heartbeat_ns(&node->context);
+}
+
 static void
 look_for_work(OrrNode *node, uint32_t rank)
 {
@@ -408,7 +417,8 @@ look_for_work(OrrNode *node, uint32_t rank)
         self->source.waiting = own_settings(node).window_count == 0 ? ORR_REBALANCE_FOR_LEARNING
                                                                     : ORR_REBALANCE_FOR_WINDOW;
         g_clear_pointer(&self->source.pace, orr_pace_free); /* the next window begins slowly */
-    } else if (!orr_node_leads(node) || node->now.mono_ns < self->behind_until) {
+    } else if (!orr_node_leads(node) || node->now.mono_ns < self->behind_until ||
+               has_just_voted(node)) {
         self->source.waiting = ORR_REBALANCE_FOR_SOURCE;
         orr_rebalance_wake(node, node->now.mono_ns + LOOK_NS);
     } else if (rank < self->plan->pace.slots_max && decision.slots > 0 && choose_target(node)) {
