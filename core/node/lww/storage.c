@@ -440,7 +440,10 @@ orr_era_list_unshared_writes(OrrNode *node)
     if (node->role.forgotten && !self->has_listed && self->started) {
         list_unshared(node);
     }
-    self->has_listed = node->role.forgotten && self->started;
+    /* A readmitted member may yet find its FORGET in the Raft log, and takes no writes before.
+     */
+    self->has_listed =
+        (node->role.forgotten || (self->has_listed && self->was_forgotten)) && self->started;
 }
 
 void
