@@ -224,11 +224,18 @@ may_lose_majority(const SimDraw *self)
            (members > 1 || strstr(text, " join ") != NULL) && lost > voters / 2;
 }
 
+/* The cluster has this long after `settle` to serve all slots again. */
+static unsigned
+time_for_calm_ms(const SimDraw *self)
+{
+    return self->closed_ms - self->settle_ms + 5000 + 4 * self->timeout_ms;
+}
+
 static void
 finish(SimDraw *self)
 {
     SimDraft *fleets = sim_draw_section(self->draft, "workload", CONFIG_NODE_LIST);
-    unsigned calm_ms = self->closed_ms - self->settle_ms + 5000 + 4 * self->timeout_ms;
+    unsigned calm_ms = time_for_calm_ms(self);
     unsigned moved_ms = calm_ms + MAX(time_for_moves_ms(self->traits) + time_for_loads_ms(self),
                                       time_for_tombstones_ms(self));
     unsigned probe_ms = self->settle_ms + moved_ms;
@@ -364,6 +371,7 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
     }
     sim_draw_timeline(self);
     if (self->size != SIM_HUNT_OWNERS) {
+        sim_draw_fast_plan(self, self->settle_ms + time_for_calm_ms(self));
         finish(self);
     }
     return true;

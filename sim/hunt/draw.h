@@ -114,6 +114,9 @@ void sim_draw_swap_ends(SimDraw *self);
 /* draw_closing.c: appends these commands of operators, and the repairs that the traits need. */
 void sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver);
 
+/* draw_fast_plan.c: sometimes adds a plan that runs until that time. */
+void sim_draw_fast_plan(SimDraw *self, unsigned until_ms);
+
 /* draw_timeline.c */
 void sim_draw_timeline(SimDraw *draw);
 

@@ -14,6 +14,7 @@ sim_sources += files(
   'draw_setup.c',
   'draw_shifting.c',
   'draw_failback.c',
+  'draw_fast_plan.c',
   'draw_founding.c',
   'draw_interrupted_move.c',
   'draw_invalid_log.c',
