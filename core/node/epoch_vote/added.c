@@ -202,7 +202,7 @@ static bool
 may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_doubtful)
 {
     if (orr_id_equal(owner, &orr_node_self(node)->shard->id)) {
-        return is_doubtful && !node->era.kind->merges;
+        return is_doubtful;
     }
     if (node->era.kind->merges) {
         return orr_ranges_of_slot(node, slot) == NULL;
