@@ -105,25 +105,37 @@ present_mark(const OrrLww *self)
 void
 orr_lww_note_cleared(OrrLww *self)
 {
-    if (self->dropped.has_removed_peer) {
-        self->dropped.cleared = present_mark(self);
-        for (guint i = 0; i < self->peers->len; i++) {
-            lww_peer_at(self, i)->has_cleared = true;
-        }
+    self->dropped.cleared = present_mark(self);
+    for (guint i = 0; i < self->peers->len; i++) {
+        lww_peer_at(self, i)->has_cleared = true;
     }
 }
 
 static bool
-has_missed_clearing(const OrrLww *self, const Item *item, const OrrWrite *write)
+precedes_clearing(const OrrLww *self, const OrrStamp *stamp)
 {
-    if (orr_mark_of(&write->stamp) > self->dropped.cleared || item->digest != 0 ||
-        write->kind != ORR_WRITE_STRING) {
+    if (orr_mark_of(stamp) > self->dropped.cleared) {
         return false;
     }
-    const Peer *writer = orr_lww_find_peer(self, &write->stamp.node);
+    const Peer *writer = orr_lww_find_peer(self, &stamp->node);
 
     return (writer == NULL || !writer->has_cleared) &&
-           !orr_marks_have_surely(self->seen, &write->stamp);
+           !orr_marks_have_surely(self->seen, stamp);
+}
+
+static bool
+has_missed_clearing(const OrrLww *self, const Item *item, const OrrVersioned *news)
+{
+    bool found = item->digest == 0 && news->write.kind == ORR_WRITE_STRING &&
+                 precedes_clearing(self, &news->write.stamp);
+
+    for (size_t i = 0; i < news->share_count; i++) {
+        const OrrCounterShare *share = &news->shares[i];
+
+        found |= lww_counts(share) && orr_lww_find_share(&item->value, share) == NULL &&
+                 precedes_clearing(self, &share->stamp);
+    }
+    return found;
 }
 
 /* A floor can have the marks of a fast clock that has been corrected since. */
@@ -184,6 +196,6 @@ orr_lww_missed_delete(const OrrLww *self, const Item *item, const OrrVersioned *
                        ? missed_dropped_delete(self, item, news)
                        : 0;
 
-    return deleted == 0 && has_missed_clearing(self, item, &news->write) ? self->dropped.cleared
-                                                                         : deleted;
+    return deleted == 0 && has_missed_clearing(self, item, news) ? self->dropped.cleared
+                                                                 : deleted;
 }

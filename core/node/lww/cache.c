@@ -9,6 +9,7 @@
 #include "node/clients/bytes_key.h"
 #include "node/lww/forwarded_fetch.h"
 #include "node/lww/inside.h"
+#include "slotmap/history.h"
 #include "wire/bytes.h"
 
 #include <orrery/slots.h>
@@ -167,7 +168,11 @@ evict_slot(OrrNode *node, uint16_t slot)
     uint64_t cursor = 0;
 
     if (!orr_node_is_foreign(node, slot)) {
-        orr_slot_set_put(arrivals, slot, !takes_all && !orr_node_owns(node, slot));
+        OrrId last_owner = orr_slotmap_last_claim(node->context.slotmap, slot, slot).shard;
+
+        orr_slot_set_put(arrivals, slot,
+                         !takes_all &&
+                             !orr_id_equal(&last_owner, &orr_node_self(node)->shard->id));
         return true;
     }
     do {

@@ -116,6 +116,15 @@ follow_flush(OrrNode *node, OrrLwwMate *mate, OrrBytes flushed)
         }
         mate->flush_rest = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
         mate->has_flush_rest = true;
+        /* A third member may have flushed keys that this one has evicted, and hear only this
+         * one. */
+        if (orr_lww_has_evicted(node->lww.machine)) {
+            GByteArray *own = node->lww.inside->flushed;
+
+            orr_array_assign(
+                own, orr_lww_token_join(node->lww.machine, orr_array_bytes(own), flushed));
+            orr_era_tell_again(node);
+        }
     }
 }
 
@@ -173,6 +182,11 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
 
     if (mate->incarnation != message->incarnation) {
         self->unready_at = node->now.mono_ns;
+        /* A member that starts can send no heartbeat before it knows what this mate can read.
+         */
+        if (orr_node_lww(node) != NULL) {
+            orr_lww_hurry(node->lww.machine, orr_node_lww_now(node));
+        }
     }
     mate->incarnation = message->incarnation;
     mate->era = era.number;

@@ -372,6 +372,9 @@ list_item(void *context, const OrrLwwName *name, const OrrVersioned *value)
                         .key = name->key,
                         .field = name->field};
 
+    if (node->lww.inside->is_drained && orr_node_is_foreign(node, name->slot)) {
+        return;
+    }
     for (size_t i = 0; i < value->share_count; i++) {
         record.wall_ms = MAX(record.wall_ms, value->shares[i].stamp.wall_ms);
     }
@@ -393,7 +396,7 @@ list_unshared(OrrNode *node)
         node->leaving.has_passed_on &&
         node->now.mono_ns < MIN(node->leaving.quiesced_until, node->data.paused_until);
 
-    if (has_quiesced || node->lww.inside->is_drained) {
+    if (has_quiesced) {
         return;
     }
     if (node->role.forgotten && node->leaving.has_listed_all) {
@@ -405,7 +408,7 @@ list_unshared(OrrNode *node)
         orr_era_list_missing(node, NULL, NULL, node->out);
     } else {
         orr_lww_unshared_items(node->lww.machine, list_item, node);
-        if (orr_lww_has_dropped_unshared(node->lww.machine)) {
+        if (!node->lww.inside->is_drained && orr_lww_has_dropped_unshared(node->lww.machine)) {
             orr_replication_lose_dropped_deletes(node->replication, node->out);
         }
     }
@@ -420,7 +423,7 @@ orr_era_list_missing(OrrNode *node, const OrrId *member, const OrrMove *summary,
         member != NULL && summary->epoch != 0 && summary->epoch <= self->era.number;
 
     (void)out;
-    if (!self->started || self->is_drained) {
+    if (!self->started) {
         return;
     }
     if (member == NULL || (!is_comparable && !node->leaving.has_summary)) {
