@@ -353,6 +353,9 @@ orr_apply_flush(OrrKeyspace *keyspace, const OrrRecord *record)
         return ORR_INVALID;
     }
     if (first == 0 && last == ORR_KEYSPACE_SLOTS - 1 && keyspace->version < record->version) {
+        for (uint32_t i = 0; i < ORR_DELETE_GROUPS; i++) {
+            keyspace->last_deletes[i] = record->version;
+        }
         (void)orr_keyspace_drop_all(keyspace);
         if (!keyspace->keep_deleted) {
             return ORR_OK;

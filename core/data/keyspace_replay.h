@@ -11,7 +11,8 @@
  * delete does not remember that delete, because a move may bring older versions after it. */
 void orr_keyspace_replay(OrrKeyspace *keyspace, const OrrRecord *record);
 /* Returns a bit for each group of slots in which a record of at least this version has deleted
- * a key or a field. A FLUSH does not count, nor does a delete that a loaded snapshot covers. */
+ * a key or a field. A FLUSH counts only if it is of all slots. A delete that a loaded snapshot
+ * covers does not count. */
 uint64_t orr_keyspace_deleted_since(const OrrKeyspace *keyspace, OrrVersion version);
 /* Frees removed entries until a record fits. Returns false if 16 GiB are still in use. */
 bool orr_keyspace_make_room(OrrKeyspace *keyspace);

@@ -139,9 +139,6 @@ count_keys_of(OrrNode *node, const OrrCommand *command, const OrrBytes *args, si
     if ((command->flags & ORR_COMMAND_ALL_NODES) != 0) {
         return; /* a cursor is routed like a key, but is none */
     }
-    if ((command->flags & ORR_COMMAND_NAMES_SLOT) != 0) { /* That is CLUSTER FLUSHSLOT. */
-        result->under_way += !orr_node_prepare_deletion(node, slot);
-    }
     if (many != NULL) {
         (void)orr_command_keys(command, args, arg_count, many, count);
     }
@@ -379,8 +376,9 @@ is_flush(const OrrCommand *command)
     return strcmp(command->name, "flushall") == 0 || strcmp(command->name, "flushdb") == 0;
 }
 
+/* FLUSHALL must not delete a copy of slots that may be this shard's in a moment. */
 static bool
-runs_flush(const OrrCommandContext *context)
+waits_to_flush(OrrNode *node, const OrrCommandContext *context)
 {
     const OrrClient *client = context->client;
     bool runs_queue =
@@ -392,22 +390,12 @@ runs_flush(const OrrCommandContext *context)
 
         flushes |= is_flush(queued->command);
     }
-    return flushes;
-}
-
-/* FLUSHALL must not delete a copy of slots that may be this shard's in a moment. During a
- * search for moved keys it waits like a delete. */
-static bool
-may_flush(OrrNode *node, const OrrCommandContext *context)
-{
-    if (node->transit.holds != NULL && orr_ranges_guard_copy(node)) {
-        return park(node, context,
-                    node->era.kind->merges
-                        ? "TRYAGAIN Slots are moving to or from this shard"
-                        : "TRYAGAIN Slots are being handed over to this node");
+    if (flushes && !orr_client_park(node, context->client)) {
+        orr_reply_error(node->reply, node->era.kind->merges
+                                         ? "TRYAGAIN Slots are moving to or from this shard"
+                                         : "TRYAGAIN Slots are being handed over to this node");
     }
-    return !orr_node_may_write(node) || orr_node_prepare_flush(node) ||
-           park(node, context, "TRYAGAIN This node is searching for moved keys");
+    return flushes;
 }
 
 bool
@@ -526,8 +514,8 @@ route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSl
     if ((context->command->flags & ORR_COMMAND_ASKING) != 0) {
         asking = true;
     }
-    if (G_UNLIKELY(node->transit.holds != NULL || node->moves->search.is_running) &&
-        runs_flush(context) && !may_flush(node, context)) {
+    if (G_UNLIKELY(node->transit.holds != NULL) && orr_ranges_guard_copy(node) &&
+        waits_to_flush(node, context)) {
         return false;
     }
     switch (kind) {

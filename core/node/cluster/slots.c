@@ -1,4 +1,5 @@
 /* slots.c - the keys of slots that change their owner. */
+#include "data/keyspace_replay.h"
 #include "data/lineage.h"
 #include "data/replication_node.h"
 #include "node/base/coordinator.h"
@@ -579,6 +580,10 @@ inherit_guard(OrrNode *node, const OrrSlotsRecord *claim)
                 orr_node_note_assignment(node);
             }
             orr_slot_set_add_range(&node->strays.assigned, part.range);
+            for (unsigned i = part.range.first / ORR_DELETE_GROUP_SLOTS;
+                 i <= part.range.last / ORR_DELETE_GROUP_SLOTS; i++) {
+                node->strays.inherited_groups |= UINT64_C(1) << i;
+            }
         }
     }
 }

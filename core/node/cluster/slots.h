@@ -39,6 +39,7 @@ typedef struct OrrStrays {
     /* An operator has assigned these slots anew while a shard was dead, and some shard has yet
      * to say that it has no keys of them (move_missed.c). */
     OrrSlotSet assigned;
+    uint64_t inherited_groups; /* A move has brought some of them, in these groups of slots. */
     /* The last delete of keys whose slots were taken ends at this offset; 0: none is pending.
      */
     uint64_t dropped_until;

@@ -269,7 +269,11 @@ awaits_target(OrrCommandContext *context, uint16_t slot, const OrrMember *target
 {
     OrrNode *node = orr_command_node(context);
 
-    if (orr_offer_slot(node, slot, target)) {
+    /* The target's consent may be older than the copies that it has yet to drop or return. */
+    if (!orr_dead_lists_slot(node, &target->shard->id, slot) &&
+        !(target->state == ORR_MEMBER_FAILED &&
+          orr_abandoned_has(node->moves, slot, &target->shard->id)) &&
+        orr_offer_slot(node, slot, target)) {
         return false;
     }
     if (target->state == ORR_MEMBER_FAILED) {
@@ -278,6 +282,25 @@ awaits_target(OrrCommandContext *context, uint16_t slot, const OrrMember *target
         orr_reply_error(context->reply, ERROR_TARGET_KEYS);
     }
     return true;
+}
+
+/* Clients find these keys only while the slot is open. */
+static bool
+has_imported_keys(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return open != NULL && open->state != ORR_OPEN_MIGRATING && !orr_node_may_lose_data(node) &&
+           orr_keyspace_count_slot(node->keyspace, slot) > 0;
+}
+
+/* Only the source of an import asks for its keys, and only while it owns the slot. */
+static bool
+would_strand_keys(const OrrNode *node, uint16_t slot)
+{
+    return has_imported_keys(node, slot) && !orr_node_owns(node, slot) &&
+           !orr_slotmap_owns(node->context.slotmap, slot,
+                             &orr_open_find(node->moves, slot)->peer);
 }
 
 static bool
@@ -321,6 +344,10 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, ERROR_FAILED_TARGET);
     } else if (has_old_keys(node, slot)) {
         orr_reply_error(context->reply, ERROR_OLD_KEYS);
+    } else if (would_strand_keys(node, slot) && !takes_strays(context) &&
+               !orr_imitates(&node->config.settings) &&
+               !orr_id_equal(&orr_open_find(node->moves, slot)->peer, &member->shard->id)) {
+        orr_reply_error(context->reply, ERROR_STRANDED);
     } else if (orr_node_has_left_over(node, slot) && !takes_strays(context)) {
         orr_reply_error(context->reply, ERROR_LEFT_OVER);
     } else if (has_keys_given_up(node, slot)) {
@@ -340,25 +367,6 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         }
         propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);
     }
-}
-
-/* Clients find these keys only while the slot is open. */
-static bool
-has_imported_keys(const OrrNode *node, uint16_t slot)
-{
-    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
-
-    return open != NULL && open->state != ORR_OPEN_MIGRATING && !orr_node_may_lose_data(node) &&
-           orr_keyspace_count_slot(node->keyspace, slot) > 0;
-}
-
-/* Only the source of an import asks for its keys, and only while it owns the slot. */
-static bool
-would_strand_keys(const OrrNode *node, uint16_t slot)
-{
-    return has_imported_keys(node, slot) && !orr_node_owns(node, slot) &&
-           !orr_slotmap_owns(node->context.slotmap, slot,
-                             &orr_open_find(node->moves, slot)->peer);
 }
 
 /* True if the replicas have yet to hear that the slot leaves; the command is then taken care

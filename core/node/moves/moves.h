@@ -62,7 +62,6 @@ bool orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bo
 bool orr_node_lists_write(OrrNode *node, uint16_t slot, OrrBytes key);
 /* A command may delete a key of the slot. It must wait while the result is false. */
 bool orr_node_prepare_deletion(OrrNode *node, uint16_t slot);
-bool orr_node_prepare_flush(OrrNode *node); /* This is the same for all slots. */
 /* A client deletes the key. Another shard may have it although this node does not. */
 void orr_node_note_deletion(OrrNode *node, uint16_t slot, OrrBytes key);
 /* True if this node has lately sent the key back to the slot's owner. An ASK for it may be from

@@ -2,6 +2,7 @@
  * pace, with a back-off for each target. */
 #include "node/rebalance/keeper.h"
 
+#include "node/moves/keys/move_missed.h"
 #include "node/moves/ranges/ranges.h"
 
 #define LOOK_NS (100 * ORR_NS_PER_MS) /* while a lease, a plan or another move is awaited */
@@ -293,11 +294,13 @@ static void
 add_slots(const OrrNode *node, OrrSlotRange range, Batch *batch)
 {
     const OrrId *own = &orr_node_self(node)->shard->id;
+    char absent[ORR_ID_HEX_SIZE + 1];
     bool adjacent = false;
 
     for (uint16_t slot = range.first; slot <= range.last && !is_full(batch); slot++) {
         if (!orr_slotmap_owns(node->context.slotmap, slot, own) ||
             orr_ranges_of_slot(node, slot) != NULL ||
+            orr_missed_find_abandoned(node, (OrrSlotRange){slot, slot}, &ORR_ID_NONE, absent) ||
             orr_slotmap_get(node->context.slotmap, slot).state != ORR_SLOT_STABLE) {
             adjacent = false;
             continue;

@@ -76,7 +76,8 @@ leave_shard(OrrNode *node, OrrEffects *out)
     moves->called_off = node->strays.assigned = (OrrSlotSet){0};
     orr_missed_end(&moves->search);
     moves->guards = (OrrMoveGuards){0};
-    moves->epoch = moves->map_digest = node->strays.dropped_until = 0;
+    moves->epoch = moves->map_digest = node->strays.dropped_until =
+        node->strays.inherited_groups = 0;
     moves->in_batch = was_in_batch;
     if (moves->number > 0) {
         g_autoptr(GByteArray) table = orr_open_encode(node);
@@ -414,8 +415,7 @@ follow_role(OrrNode *node, OrrEffects *out)
     }
     moves->reign = reign;
     node->coordinator->notice(node, ORR_NOTICE_REIGN, out);
-    /* A replica may still have a copy that was thrown away before this reign. */
-    moves->thrown = moves->number > 0 ? orr_replication_offset(node->replication) : 0;
+    orr_mates_inherit_thrown(node);
     moves->reign_offset = 0;
     g_array_set_size(moves->offers, 0);
     g_array_set_size(moves->mates, 0);

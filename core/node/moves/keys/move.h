@@ -177,6 +177,8 @@ typedef struct OrrMoveGuards {
     uint64_t assigned_groups;
     uint64_t assigned_count; /* The groups were computed from this many slots. */
     uint64_t dropped_until;
+    uint64_t
+        thrown_until; /* A replica below this offset has a copy that was thrown away; or 0. */
     /* An absent replica has keys of exported slots in these groups until it reaches this
      * offset. */
     uint64_t exported_groups;
@@ -322,7 +324,6 @@ struct OrrMoves {
     OrrTime rollback_at;     /* the next look at them, and at slots that are closing */
     GHashTable *returned[2]; /* move_returned.c, the newer table first; or NULL */
     OrrTime returned_until;  /* Then the older set ends. */
-    uint64_t thrown;         /* offset of the last copy that was thrown away; or 0 */
     uint64_t reign_offset;   /* its offset at the first question of this reign; or 0 */
     GPtrArray *in;           /* of OrrArrival, in order of coming */
     GHashTable *staged;      /* GBytes -> OrrArrival; looked up, never iterated */
@@ -424,6 +425,10 @@ const char *orr_open_why_unknown(const OrrNode *node);
 
 /* orr_node_is_safe() for these replicas; a cache does not wait for them. */
 bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
+/* The last write has thrown a copy of a key away. */
+void orr_mates_note_thrown(OrrNode *node, OrrEffects *out);
+/* A reign begins, and a replica may still have a copy that was thrown away before it. */
+void orr_mates_inherit_thrown(OrrNode *node);
 /* True if no disk or replica has a copy any more that this node threw away. */
 bool orr_mates_are_clean(OrrNode *node, OrrEffects *out);
 /* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */

@@ -478,6 +478,7 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
     } else if (open == NULL || open->state == ORR_OPEN_MIGRATING ||
                !orr_id_equal(&open->peer, &peer->shard->id)) {
         if (!orr_in_hurry(node, &peer->shard->id, move->slot) &&
+            orr_mates_are_clean(node, out) &&
             ((move->flags & ORR_CHECK_RETURN) == 0 ||
              (orr_missed_has_safe_drops(node) &&
               orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number)))) {

@@ -146,7 +146,7 @@ static void
 delete_copy(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
 {
     orr_move_delete(node, cell, out);
-    node->moves->thrown = orr_replication_offset(node->replication);
+    orr_mates_note_thrown(node, out);
 }
 
 static void

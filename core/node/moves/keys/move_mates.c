@@ -1,5 +1,6 @@
 /* move_mates.c - a primary sends its table of open slots to its replicas, and waits for them.
  */
+#include "data/keyspace_replay.h"
 #include "data/replication_node.h"
 #include "node/data/copies.h"
 #include "node/moves/keys/move_missed.h"
@@ -38,14 +39,11 @@ orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
     return false;
 }
 
-bool
-orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
+static bool
+mates_know(const OrrNode *node, OrrMateSet set, uint64_t number)
 {
     const OrrMembers *members = node->context.members;
 
-    if (ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
-        return true;
-    }
     if (set == ORR_MATES_ELECTABLE && number > 0 && orr_mates_may_be_unknown(node)) {
         return false;
     }
@@ -57,8 +55,16 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
             return false;
         }
     }
-    /* This test comes last, because it may walk through all open slots. */
-    return node->moves->on_disk >= number || !orr_open_needs_sync(node);
+    return true;
+}
+
+bool
+orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
+{
+    /* The test of the disk comes last, because it may walk through all open slots. */
+    return ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD) ||
+           (mates_know(node, set, number) &&
+            (node->moves->on_disk >= number || !orr_open_needs_sync(node)));
 }
 
 const char *
@@ -79,10 +85,41 @@ orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
            orr_node_is_safe(node, offset, (OrrHolders){.all = set});
 }
 
+void
+orr_mates_note_thrown(OrrNode *node, OrrEffects *out)
+{
+    bool is_in_table = node->moves->guards.thrown_until != 0;
+
+    node->moves->guards.thrown_until = orr_replication_offset(node->replication);
+    if (!is_in_table) {
+        orr_open_changed(node, out);
+    }
+}
+
+/* The table has only the offset of the first copy, and may be older than the log. */
+void
+orr_mates_inherit_thrown(OrrNode *node)
+{
+    OrrMoves *moves = node->moves;
+    uint64_t deleted = orr_keyspace_deleted_since(node->keyspace, 1);
+    bool has_thrown = moves->guards.thrown_until != 0;
+
+    for (guint i = 0; i < moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
+
+        has_thrown |= open->state != ORR_OPEN_MIGRATING &&
+                      (deleted >> open->slot / ORR_DELETE_GROUP_SLOTS & 1) != 0;
+    }
+    if (has_thrown && moves->reign > 0) {
+        moves->guards.thrown_until = orr_replication_offset(node->replication);
+    }
+}
+
 bool
 orr_mates_are_clean(OrrNode *node, OrrEffects *out)
 {
-    uint64_t until = MIN(node->moves->thrown, orr_replication_offset(node->replication));
+    uint64_t *thrown_until = &node->moves->guards.thrown_until;
+    uint64_t until = MIN(*thrown_until, orr_replication_offset(node->replication));
 
     if (until > 0 && node->era.kind->streams &&
         (!orr_move_is_synced(node, until, out) ||
@@ -90,7 +127,10 @@ orr_mates_are_clean(OrrNode *node, OrrEffects *out)
         orr_replication_ask_acks(node->replication, node->now, out);
         return false;
     }
-    node->moves->thrown = 0;
+    if (*thrown_until != 0) {
+        *thrown_until = 0;
+        orr_open_changed(node, out);
+    }
     return true;
 }
 
@@ -176,6 +216,24 @@ orr_mates_needs_table_first(OrrNode *node, OrrMember *peer, const OrrMessage *re
     return waits;
 }
 
+/* Returns true if the table names slots that no replica has open any more. */
+static bool
+forget_closed_slots(OrrNode *node)
+{
+    OrrMoves *moves = node->moves;
+
+    if (moves->once_open.count <= moves->open->len ||
+        !mates_know(node, ORR_MATES_ELECTABLE, moves->number)) {
+        return false;
+    }
+    moves->once_open = (OrrSlotSet){0};
+    for (guint i = 0; i < moves->open->len; i++) {
+        orr_slot_set_put(&moves->once_open, g_array_index(moves->open, OrrOpenSlot, i).slot,
+                         true);
+    }
+    return true;
+}
+
 /* Sends the table to whoever does not know it; sets when to do so again. */
 void
 orr_mates_tell(OrrNode *node, OrrEffects *out)
@@ -190,6 +248,7 @@ orr_mates_tell(OrrNode *node, OrrEffects *out)
         moves->tell_at = node->now.mono_ns + ORR_MOVE_AGAIN;
         return;
     }
+    (void)forget_closed_slots(node); /* A shard without replicas gets no acknowledgement. */
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
@@ -296,21 +355,6 @@ count_on_from(OrrNode *node, uint64_t number, OrrEffects *out)
     }
 }
 
-static void
-forget_closed_slots(OrrNode *node)
-{
-    OrrMoves *moves = node->moves;
-
-    if (moves->once_open.count > moves->open->len &&
-        orr_open_is_known(node, ORR_MATES_ELECTABLE, moves->number)) {
-        moves->once_open = (OrrSlotSet){0};
-        for (guint i = 0; i < moves->open->len; i++) {
-            orr_slot_set_put(&moves->once_open, g_array_index(moves->open, OrrOpenSlot, i).slot,
-                             true);
-        }
-    }
-}
-
 void
 orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
@@ -322,7 +366,9 @@ orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrE
         OrrMate *mate = find_mate(node->moves, peer);
 
         mate->known = MAX(mate->known, move->number);
-        forget_closed_slots(node);
+        if (forget_closed_slots(node) && node->moves->open->len == 0) {
+            orr_open_changed(node, out);
+        }
     } else {
         count_on_from(node, move->number, out);
     }

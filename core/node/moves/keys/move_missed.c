@@ -108,25 +108,15 @@ check_awaited_table(OrrNode *node)
     }
 }
 
-static bool
-prepare_groups(OrrNode *node, uint64_t groups)
-{
-    node->moves->search.groups |= groups;
-    update_table(node, node->out);
-    return node->moves->search.awaited_table == 0;
-}
-
 bool
 orr_node_prepare_deletion(OrrNode *node, uint16_t slot)
 {
-    return !is_searching(node) || !orr_node_owns(node, slot) ||
-           prepare_groups(node, group_of(slot));
-}
-
-bool
-orr_node_prepare_flush(OrrNode *node)
-{
-    return !is_searching(node) || prepare_groups(node, UINT64_MAX);
+    if (!is_searching(node) || !orr_node_owns(node, slot)) {
+        return true;
+    }
+    node->moves->search.groups |= group_of(slot);
+    update_table(node, node->out);
+    return node->moves->search.awaited_table == 0;
 }
 
 void
@@ -251,7 +241,10 @@ bool
 orr_missed_find_old_owner(const OrrNode *node, OrrSlotRange range, char id[ORR_ID_HEX_SIZE + 1])
 {
     for (uint32_t slot = range.first; slot <= range.last; slot++) {
-        if (orr_slot_set_has(&node->strays.assigned, slot) &&
+        bool has_deletes = (node->moves->search.groups & group_of(slot)) != 0 &&
+                           node->era.kind->streams && orr_node_owns(node, (uint16_t)slot);
+
+        if ((has_deletes || orr_slot_set_has(&node->strays.assigned, slot)) &&
             !orr_slot_set_has(&node->slots.added, slot)) {
             if (find_silent(node, true, id)) {
                 return true;
@@ -576,6 +569,7 @@ update_guards(OrrNode *node, OrrEffects *out)
     if (strays->assigned.count > 0 && !node->moves->search.is_running &&
         node->role.unknown_moves == ORR_UNKNOWN_MOVES_NONE) {
         strays->assigned = (OrrSlotSet){0};
+        strays->inherited_groups = 0;
     }
     if (node->moves->reign == 0) {
         return;
@@ -583,6 +577,10 @@ update_guards(OrrNode *node, OrrEffects *out)
     if (strays->dropped_until != 0 && orr_node_leads(node) &&
         has_become_safe(node, strays->dropped_until, out)) {
         strays->dropped_until = 0;
+    }
+    if (stored->thrown_until != 0 && orr_node_leads(node) &&
+        is_safe(node, stored->thrown_until)) {
+        (void)orr_mates_are_clean(node, out);
     }
     if (stored->exported_groups != 0 && orr_node_leads(node) &&
         has_become_safe(node, stored->exported_until, out)) {
@@ -625,6 +623,12 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
         (node->era.kind->streams ||
          node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR)) {
         begin(node);
+    }
+    /* Neither an earlier owner nor another member of lww tells this node of its deletes. */
+    if (is_searching(node)) {
+        search->void_groups |=
+            node->era.kind->streams ? node->strays.inherited_groups : UINT64_MAX;
+        search->groups |= search->void_groups;
     }
     update_guards(node, out);
     if (node->moves->reign > 0 || has_table_of_primary(node)) {

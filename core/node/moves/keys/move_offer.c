@@ -80,8 +80,14 @@ orr_offer_slot(OrrNode *node, uint16_t slot, const OrrMember *target)
 
 /* Under lww the primary does not know which keys the other members have. */
 static bool
-may_have_old_keys(const OrrNode *node, uint16_t slot)
+may_have_old_keys(const OrrNode *node, uint16_t slot, const OrrId *owner)
 {
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    if (open != NULL && !orr_id_equal(&open->peer, owner) && !orr_node_may_lose_data(node) &&
+        orr_keyspace_count_slot(node->keyspace, slot) > 0) {
+        return true; /* These keys have come from an earlier owner. */
+    }
     if (!node->era.kind->streams || orr_ranges_of_slot(node, slot) != NULL ||
         orr_node_has_left_over(node, slot)) {
         return true;
@@ -98,7 +104,7 @@ orr_offer_on_offer(OrrNode *node, const OrrMember *peer, const OrrMove *offer, O
     OrrMove answer = {.number = offer->number, .slot = offer->slot};
 
     if (view.version == offer->version && orr_id_equal(&view.shard, &peer->shard->id) &&
-        !may_have_old_keys(node, offer->slot)) {
+        !may_have_old_keys(node, offer->slot, &view.shard)) {
         orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
     }
 }

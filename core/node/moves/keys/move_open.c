@@ -23,8 +23,10 @@
 #define DROPPED 15u
 #define EXPORTED 16u
 #define EXPORTED_UNTIL 17u
-#define FOUND 18u   /* This state marks a slot of OrrMoveSearch.found. */
-#define UNNOTED 19u /* The version of this state is OrrMoveSearch.unnoted_from. */
+#define THROWN 20u
+#define FOUND 18u     /* This state marks a slot of OrrMoveSearch.found. */
+#define ONCE_OPEN 21u /* This state marks a closed slot of OrrMoves.once_open. */
+#define UNNOTED 19u   /* The version of this state is OrrMoveSearch.unnoted_from. */
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -118,6 +120,34 @@ orr_open_add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const OrrId
     g_byte_array_append(bytes, text, (guint)writer.used);
 }
 
+static void
+encode_guards(const OrrMoves *moves, GByteArray *bytes)
+{
+    const OrrMoveGuards *guards = &moves->guards;
+
+    if (guards->assigned_groups != 0) {
+        orr_open_add_entry(bytes, 0, ASSIGNED, &ORR_ID_NONE, guards->assigned_groups);
+    }
+    if (guards->dropped_until != 0) {
+        orr_open_add_entry(bytes, 0, DROPPED, &ORR_ID_NONE, guards->dropped_until);
+    }
+    if (guards->thrown_until != 0) {
+        orr_open_add_entry(bytes, 0, THROWN, &ORR_ID_NONE, guards->thrown_until);
+    }
+    if (guards->exported_groups != 0) {
+        orr_open_add_entry(bytes, 0, EXPORTED, &ORR_ID_NONE, guards->exported_groups);
+        orr_open_add_entry(bytes, 0, EXPORTED_UNTIL, &ORR_ID_NONE, guards->exported_until);
+    }
+    for (uint32_t slot = 0, left = moves->once_open.count; left > 0; slot++) {
+        bool was_open = orr_slot_set_has(&moves->once_open, slot);
+
+        left -= was_open;
+        if (was_open && orr_open_find(moves, (uint16_t)slot) == NULL) {
+            orr_open_add_entry(bytes, (uint16_t)slot, ONCE_OPEN, &ORR_ID_NONE, 0);
+        }
+    }
+}
+
 GByteArray *
 orr_open_encode(const OrrNode *node)
 {
@@ -157,17 +187,7 @@ orr_open_encode(const OrrNode *node)
             orr_open_add_entry(bytes, slot, FOUND, &ORR_ID_NONE, 0);
         }
     }
-    if (moves->guards.assigned_groups != 0) {
-        orr_open_add_entry(bytes, 0, ASSIGNED, &ORR_ID_NONE, moves->guards.assigned_groups);
-    }
-    if (moves->guards.dropped_until != 0) {
-        orr_open_add_entry(bytes, 0, DROPPED, &ORR_ID_NONE, moves->guards.dropped_until);
-    }
-    if (moves->guards.exported_groups != 0) {
-        orr_open_add_entry(bytes, 0, EXPORTED, &ORR_ID_NONE, moves->guards.exported_groups);
-        orr_open_add_entry(bytes, 0, EXPORTED_UNTIL, &ORR_ID_NONE,
-                           moves->guards.exported_until);
-    }
+    encode_guards(moves, bytes);
     orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
@@ -202,6 +222,22 @@ orr_open_hide(OrrNode *node, uint16_t slot)
     orr_slotmap_set_state(node->context.slotmap, slot, ORR_SLOT_STABLE, &ORR_ID_NONE);
 }
 
+static void
+decode_guard(OrrMoveGuards *guards, unsigned state, uint64_t value)
+{
+    if (state == ASSIGNED) {
+        guards->assigned_groups = value;
+    } else if (state == DROPPED) {
+        guards->dropped_until = value;
+    } else if (state == THROWN) {
+        guards->thrown_until = value;
+    } else if (state == EXPORTED) {
+        guards->exported_groups = value;
+    } else if (state == EXPORTED_UNTIL) {
+        guards->exported_until = value;
+    }
+}
+
 bool
 orr_open_decode(OrrNode *node, OrrBytes bytes)
 {
@@ -215,7 +251,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
     g_array_set_size(moves->gifts, 0);
     g_ptr_array_set_size(moves->dead, 0);
     g_array_set_size(moves->abandoned, 0);
-    moves->called_off = (OrrSlotSet){0};
+    moves->called_off = moves->once_open = (OrrSlotSet){0};
     orr_missed_end(&moves->search);
     moves->guards = (OrrMoveGuards){0};
     while (reader.rest.size > 0) {
@@ -249,14 +285,10 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             moves->search.unnoted_from = version;
         } else if (slot < ORR_SLOT_COUNT && state == FOUND) {
             orr_slot_set_put(&moves->search.found, slot, true);
-        } else if (state == ASSIGNED) {
-            moves->guards.assigned_groups = version;
-        } else if (state == DROPPED) {
-            moves->guards.dropped_until = version;
-        } else if (state == EXPORTED) {
-            moves->guards.exported_groups = version;
-        } else if (state == EXPORTED_UNTIL) {
-            moves->guards.exported_until = version;
+        } else if (slot < ORR_SLOT_COUNT && state == ONCE_OPEN) {
+            orr_slot_set_put(&moves->once_open, slot, true);
+        } else {
+            decode_guard(&moves->guards, state, version);
         }
     }
     orr_missed_restore_guards(node);

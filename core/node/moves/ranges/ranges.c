@@ -579,7 +579,7 @@ orr_ranges_settle(OrrNode *node, OrrEffects *out)
         ask_for_table(node);
         /* A primary leaves its shard only after its moves, so this replica has missed their
          * end. */
-        if (orr_node_is_left_behind(node) && orr_node_range_totals(node).imports_running == 0) {
+        if (orr_node_is_left_behind(node) && orr_detector_synced(node->detector)) {
             orr_ranges_reset(node, out);
             orr_open_changed(node, out);
         }
