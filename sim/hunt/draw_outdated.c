@@ -407,8 +407,12 @@ sim_draw_reassignments(Timeline *self)
     SimDraw *draw = self->draw;
     OrrRng rng = orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("late verdict"));
     OrrRng moves = orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("moves"));
+    OrrRng abandons =
+        orr_rng_stream(draw->cluster->seed_first, orr_bytes_of_string("abandons"));
 
-    if (orr_rng_below(&moves, 4) == 0) {
+    if ((draw->traits & HUNT_LWW) == 0 && orr_rng_below(&abandons, 5) == 0) {
+        sim_draw_abandoned_move(self);
+    } else if (orr_rng_below(&moves, 4) == 0) {
         sim_draw_interrupted_move(self);
     } else if (orr_rng_below(&moves, 6) == 0) {
         sim_draw_retirement(self);

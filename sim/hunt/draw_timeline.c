@@ -228,7 +228,8 @@ sim_draw_among(Timeline *self, const GPtrArray *rows, const char *victims, unsig
     if (row->closing != NULL) {
         add_closing(self, row, command);
     }
-    if (strstr(row->text, "{target}") != NULL && sim_templates_chance(templates, 85)) {
+    if (!self->keeps_ends && strstr(row->text, "{target}") != NULL &&
+        sim_templates_chance(templates, 85)) {
         sim_draw_swap_ends(draw);
     }
 }

@@ -4,6 +4,7 @@ sim_sources += files(
   'command_hunt.c',
   'coverage.c',
   'draw.c',
+  'draw_abandoned_move.c',
   'draw_app.c',
   'draw_closing.c',
   'draw_contention.c',

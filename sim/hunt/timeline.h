@@ -13,6 +13,7 @@ typedef struct Timeline {
     GArray *lines;
     GPtrArray *closings;
     bool stops_leaver;
+    bool keeps_ends;  /* A move does not swap `{source}` and `{target}`. */
     unsigned last_ms; /* No command comes later. */
 } Timeline;
 
@@ -62,6 +63,9 @@ void sim_draw_operations(Timeline *self, const char *count, unsigned at_ms, unsi
 
 /* Adds a fault or a command near one of the moments, or at a trigger. */
 void sim_draw_strike(Timeline *self);
+
+/* draw_abandoned_move.c */
+void sim_draw_abandoned_move(Timeline *self);
 
 /* draw_contention.c */
 void sim_draw_contention(Timeline *self);
