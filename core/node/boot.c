@@ -80,7 +80,8 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_persist_restore_offsets(node->persist, context->members);
     orr_persist_restore_bans(node->persist, context->members, node->now.mono_ns);
     orr_node_restore_settings(node, saved);
-    node->emptied.held = saved->held;
+    orr_node_restore_emptied(node, saved->held, saved->doubts);
+    orr_node_restore_left_slots(node, saved->missed);
     node->role.last_led.epoch = saved->last_led;
     node->role.elected = saved->elected;
     if (saved->is_torn && saved->found) { /* The lost bytes may have opened a slot. */

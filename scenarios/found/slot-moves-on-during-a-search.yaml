@@ -29,5 +29,6 @@ timeline:
   - 9s: expect n1 answers SET b new -> OK, DEL b -> 1
   - 10s: admin n1 CLUSTER MIGRATESLOTS SLOTSRANGE 3300 3300 NODE n2
   - 12s: expect n2 answers GET b -> nil
+  - 12.5s: restart n2
   - 13s: start n4
   - 19s: expect n2 answers GET b -> nil

@@ -378,8 +378,8 @@ orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t coun
     set_scratch(persist, persist->state, TAG_DRAINED);
 }
 
-void
-orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots)
+static void
+set_slots(OrrPersist *persist, uint8_t tag, const OrrSlotSet *slots)
 {
     OrrFact fact = {.kind = ORR_FACT_SLOTS};
 
@@ -393,7 +393,25 @@ orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots)
             add_fact(persist->scratch, &fact);
         }
     }
-    set_scratch(persist, persist->state, TAG_ADDED);
+    set_scratch(persist, persist->state, tag);
+}
+
+void
+orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots)
+{
+    set_slots(persist, TAG_ADDED, slots);
+}
+
+void
+orr_persist_missed(OrrPersist *persist, const OrrSlotSet *slots)
+{
+    set_slots(persist, TAG_MISSED, slots);
+}
+
+void
+orr_persist_doubts(OrrPersist *persist, uint8_t doubts)
+{
+    set_u64(persist, TAG_DOUBTS, doubts);
 }
 
 void

@@ -81,10 +81,12 @@ typedef struct OrrSavedState {
     uint64_t lease_length; /* how long leases were: orr_lease_length_pack(); 0: not said */
     OrrBytes drained;      /* facts: slots of a cache that others have for a while; lent */
     OrrBytes added;        /* facts: new slots that it does not serve yet; lent */
+    OrrBytes missed;       /* These facts have OrrStrays.missed; they are lent. */
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool left_no_writes;   /* Its shard then had all its data. */
     bool lacks_seed;       /* See OrrMeets. */
+    uint8_t doubts;        /* See OrrEmptied. */
     bool has_old_strays;   /* See OrrStrays. */
     OrrId next_primary;    /* See OrrShardChange. */
     OrrSavedCommit commit;
@@ -118,6 +120,8 @@ bool orr_persist_is_changing_data(const OrrPersist *persist);
 /* Each remembers a value; commit makes them durable. */
 void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count);
 void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);
+void orr_persist_missed(OrrPersist *persist, const OrrSlotSet *slots);
+void orr_persist_doubts(OrrPersist *persist, uint8_t doubts);
 /* The incarnation that begins with its election: it refutes tombstones of earlier ones. */
 void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 /* True if the last start had another `hash-slot-by`. orr_persist_life() stores the setting. */

@@ -42,7 +42,9 @@ enum {
     TAG_NEXT_PRIMARY = 33,
     TAG_PEERS = 34,
     TAG_FORGOTTEN_AT = 35, /* The bans of TAG_FORGOTTEN count from this wall time. */
-    TAGS,                  /* in STATE */
+    TAG_MISSED = 36,
+    TAG_DOUBTS = 37,
+    TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */
     TAG_OF = 2,                            /* the cluster that they belong to */

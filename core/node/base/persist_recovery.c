@@ -91,6 +91,8 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->self_forgotten = value_of(persist->state, TAG_SELF_FORGOTTEN).rest.size > 0;
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;
+    saved->missed = value_of(persist->state, TAG_MISSED).rest;
+    saved->doubts = (uint8_t)read_number(persist, TAG_DOUBTS);
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
     saved->left_no_writes = value_of(persist->state, TAG_LEFT_NO_WRITES).rest.size > 0;
     saved->lacks_seed = value_of(persist->state, TAG_LACKS_SEED).rest.size > 0;

@@ -73,13 +73,30 @@ orr_node_lacks_old_data(const OrrNode *node)
            node->context.offset < MAX(orr_required_offset(shard), elected_with);
 }
 
+/* A wiped primary may have copied an older history before it heard of its own epoch. That copy
+ * counts only up to where the epoch began. */
+static uint64_t
+offset_in_own_epoch(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrHistory *last =
+        orr_lineage_last_written(orr_replication_lineage(node->replication));
+
+    return last != NULL && last->epoch < shard->epoch && !node->role.promoted &&
+                   node->context.offset > shard->start_offset
+               ? orr_offset_of_old_tail(shard)
+               : node->context.offset;
+}
+
 /* True if this primary may have less data than it had in its epoch. */
 static bool
 may_lack_own_data(const OrrNode *node)
 {
     /* It has won its epoch with an earlier disk, and has since copied from a former primary. */
-    bool has_older_copy = !node->context.rebooted && !node->role.promoted &&
-                          node->context.offset > 0 && orr_node_self(node)->shard->since > 1;
+    bool has_older_copy =
+        (!node->context.rebooted || offset_in_own_epoch(node) < node->context.offset) &&
+        !node->role.promoted && node->context.offset > 0 &&
+        orr_node_self(node)->shard->since > 1;
 
     return orr_node_lacks_old_data(node) ||
            ((orr_node_may_have_old_files(node) || has_older_copy) && node->era.kind->streams &&
@@ -102,21 +119,6 @@ is_left_behind(const OrrNode *node, const OrrMember *mate)
 {
     return node->era.kind->merges && !orr_member_announced(mate, ORR_CAN_LWW) &&
            orr_keyspace_count(node->keyspace) > 0;
-}
-
-/* A wiped primary may have copied an older history before it heard of its own epoch. That copy
- * counts only up to where the epoch began. */
-static uint64_t
-offset_in_own_epoch(const OrrNode *node)
-{
-    const OrrShard *shard = orr_node_self(node)->shard;
-    const OrrHistory *last =
-        orr_lineage_last_written(orr_replication_lineage(node->replication));
-
-    return last != NULL && last->epoch < shard->epoch && !node->role.promoted &&
-                   node->context.offset > shard->start_offset
-               ? orr_offset_of_old_tail(shard)
-               : node->context.offset;
 }
 
 /* A greater offset may also be of a history that a failover has ended. The primary finds that

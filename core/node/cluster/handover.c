@@ -311,6 +311,7 @@ orr_node_handover_deadline(const OrrNode *node)
 bool
 orr_node_awaits_fuller_replica(const OrrNode *node)
 {
-    return node->context.offset == 0 && node->era.kind->streams && node->emptied.has_heard &&
+    return node->context.offset == 0 && node->era.kind->streams &&
+           (node->emptied.has_heard || node->emptied.held >= ORR_FILLED_MIN) &&
            orr_node_defers_to(node) != NULL;
 }

@@ -1,5 +1,4 @@
 /* slots.c - the keys of slots that change their owner. */
-#include "data/keyspace_replay.h"
 #include "data/lineage.h"
 #include "data/replication_node.h"
 #include "node/base/coordinator.h"
@@ -64,11 +63,32 @@ orr_node_is_foreign(const OrrNode *node, uint16_t slot)
            (node->transit.of_slot(node, slot) & ORR_TRANSIT_CALLED_OFF) == 0;
 }
 
+static void
+clear_left_slots(OrrNode *node)
+{
+    if (node->strays.missed.count > 0) {
+        node->strays.missed = (OrrSlotSet){0};
+        orr_persist_missed(node->persist, &node->strays.missed);
+    }
+}
+
 void
 orr_node_confirm_left_slots(OrrNode *node)
 {
     if (node->context.in_sync_ns > node->strays.missed_at) {
-        node->strays.missed = (OrrSlotSet){0};
+        clear_left_slots(node);
+    }
+}
+
+void
+orr_node_restore_left_slots(OrrNode *node, OrrBytes facts)
+{
+    OrrFact fact;
+
+    node->strays.missed = (OrrSlotSet){0};
+    node->strays.missed_at = node->now.mono_ns;
+    while (orr_fact_next(&facts, &fact) == ORR_OK && fact.kind == ORR_FACT_SLOTS) {
+        orr_slot_set_add_range(&node->strays.missed, fact.slots.range);
     }
 }
 
@@ -94,6 +114,7 @@ note_left_slots(OrrNode *node, const OrrSlotsRecord *claim)
             orr_node_confirm_left_slots(node);
             orr_slot_set_add_range(&node->strays.missed, part.range);
             node->strays.missed_at = node->now.mono_ns;
+            orr_persist_missed(node->persist, &node->strays.missed);
         }
     }
 }
@@ -234,7 +255,8 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
         orr_replication_lose_deletes(node->replication, orr_node_self(node)->shard->since,
                                      is_foreign, node, out);
     }
-    strays->taken = strays->missed = (OrrSlotSet){0};
+    strays->taken = (OrrSlotSet){0};
+    clear_left_slots(node);
     sync_drops(node, before, out);
 }
 
@@ -580,10 +602,7 @@ inherit_guard(OrrNode *node, const OrrSlotsRecord *claim)
                 orr_node_note_assignment(node);
             }
             orr_slot_set_add_range(&node->strays.assigned, part.range);
-            for (unsigned i = part.range.first / ORR_DELETE_GROUP_SLOTS;
-                 i <= part.range.last / ORR_DELETE_GROUP_SLOTS; i++) {
-                node->strays.inherited_groups |= UINT64_C(1) << i;
-            }
+            orr_slot_set_add_range(&node->strays.inherited, part.range);
         }
     }
 }

@@ -39,7 +39,7 @@ typedef struct OrrStrays {
     /* An operator has assigned these slots anew while a shard was dead, and some shard has yet
      * to say that it has no keys of them (move_missed.c). */
     OrrSlotSet assigned;
-    uint64_t inherited_groups; /* A move has brought some of them, in these groups of slots. */
+    OrrSlotSet inherited; /* A move has brought these of them. */
     /* The last delete of keys whose slots were taken ends at this offset; 0: none is pending.
      */
     uint64_t dropped_until;
@@ -54,6 +54,7 @@ void orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wan
                             OrrEffects *out);
 /* Empties OrrStrays.missed if this replica has caught up since. */
 void orr_node_confirm_left_slots(OrrNode *node);
+void orr_node_restore_left_slots(OrrNode *node, OrrBytes facts);
 /* True if another shard owns the slot or was its last owner, and no move explains keys of it at
  * this node. */
 bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);

@@ -113,7 +113,7 @@ warn_of_short_log(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out
             end.generation, end.sequence - recovery->sequence);
 
         orr_node_warn(node, text, out);
-        node->emptied.has_short_log = true;
+        orr_node_note_short_log(node);
     }
 }
 

@@ -73,11 +73,10 @@ leave_shard(OrrNode *node, OrrEffects *out)
     while (moves->open->len > 0) {
         orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
     }
-    moves->called_off = node->strays.assigned = (OrrSlotSet){0};
+    moves->called_off = node->strays.assigned = node->strays.inherited = (OrrSlotSet){0};
     orr_missed_end(&moves->search);
     moves->guards = (OrrMoveGuards){0};
-    moves->epoch = moves->map_digest = node->strays.dropped_until =
-        node->strays.inherited_groups = 0;
+    moves->epoch = moves->map_digest = node->strays.dropped_until = 0;
     moves->in_batch = was_in_batch;
     if (moves->number > 0) {
         g_autoptr(GByteArray) table = orr_open_encode(node);

@@ -175,7 +175,8 @@ typedef struct OrrMoveSearch {
 /* These fields of the table guard the return of a slot. The first three are from OrrStrays. */
 typedef struct OrrMoveGuards {
     uint64_t assigned_groups;
-    uint64_t assigned_count; /* The groups were computed from this many slots. */
+    uint64_t assigned_count;  /* The groups were computed from this many slots. */
+    uint64_t inherited_count; /* The table has this many slots of OrrStrays.inherited. */
     uint64_t dropped_until;
     uint64_t
         thrown_until; /* A replica below this offset has a copy that was thrown away; or 0. */

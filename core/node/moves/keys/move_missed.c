@@ -307,7 +307,9 @@ orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell)
         ORR_OK) {
         return true; /* The key has expired, and is still to be deleted. */
     }
-    return (search->void_groups & group_of(cell->slot)) != 0 ||
+    /* An earlier owner of the slot does not tell this node of its deletes. */
+    return orr_slot_set_has(&node->strays.inherited, cell->slot) ||
+           (search->void_groups & group_of(cell->slot)) != 0 ||
            ((search->groups & group_of(cell->slot)) != 0 &&
             orr_slot_set_has(&search->deleted, bit_of(cell->key)));
 }
@@ -568,8 +570,7 @@ update_guards(OrrNode *node, OrrEffects *out)
 
     if (strays->assigned.count > 0 && !node->moves->search.is_running &&
         node->role.unknown_moves == ORR_UNKNOWN_MOVES_NONE) {
-        strays->assigned = (OrrSlotSet){0};
-        strays->inherited_groups = 0;
+        strays->assigned = strays->inherited = (OrrSlotSet){0};
     }
     if (node->moves->reign == 0) {
         return;
@@ -591,7 +592,9 @@ update_guards(OrrNode *node, OrrEffects *out)
         stored->assigned_count = strays->assigned.count;
         groups = groups_of(&strays->assigned);
     }
-    if (groups != stored->assigned_groups || strays->dropped_until != stored->dropped_until) {
+    if (groups != stored->assigned_groups || strays->dropped_until != stored->dropped_until ||
+        strays->inherited.count != stored->inherited_count) {
+        stored->inherited_count = strays->inherited.count;
         stored->assigned_groups = groups;
         stored->dropped_until = strays->dropped_until;
         orr_open_changed(node, out);
@@ -624,11 +627,8 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
          node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR)) {
         begin(node);
     }
-    /* Neither an earlier owner nor another member of lww tells this node of its deletes. */
-    if (is_searching(node)) {
-        search->void_groups |=
-            node->era.kind->streams ? node->strays.inherited_groups : UINT64_MAX;
-        search->groups |= search->void_groups;
+    if (is_searching(node) && !node->era.kind->streams) {
+        search->groups = search->void_groups = UINT64_MAX; /* Any member of lww may delete. */
     }
     update_guards(node, out);
     if (node->moves->reign > 0 || has_table_of_primary(node)) {

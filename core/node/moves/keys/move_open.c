@@ -26,7 +26,9 @@
 #define THROWN 20u
 #define FOUND 18u     /* This state marks a slot of OrrMoveSearch.found. */
 #define ONCE_OPEN 21u /* This state marks a closed slot of OrrMoves.once_open. */
-#define UNNOTED 19u   /* The version of this state is OrrMoveSearch.unnoted_from. */
+#define INHERITED                                                                              \
+    22u /* A run of OrrStrays.inherited begins at the slot, and ends at the version. */
+#define UNNOTED 19u /* The version of this state is OrrMoveSearch.unnoted_from. */
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -148,6 +150,22 @@ encode_guards(const OrrMoves *moves, GByteArray *bytes)
     }
 }
 
+static void
+encode_inherited(const OrrSlotSet *slots, GByteArray *bytes)
+{
+    for (uint32_t first = 0; slots->count > 0 && first < ORR_SLOT_COUNT; first++) {
+        uint32_t end = first;
+
+        while (end < ORR_SLOT_COUNT && orr_slot_set_has(slots, end)) {
+            end++;
+        }
+        if (end > first) {
+            orr_open_add_entry(bytes, (uint16_t)first, INHERITED, &ORR_ID_NONE, end - 1);
+            first = end;
+        }
+    }
+}
+
 GByteArray *
 orr_open_encode(const OrrNode *node)
 {
@@ -188,6 +206,7 @@ orr_open_encode(const OrrNode *node)
         }
     }
     encode_guards(moves, bytes);
+    encode_inherited(&node->strays.inherited, bytes);
     orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
@@ -287,6 +306,9 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             orr_slot_set_put(&moves->search.found, slot, true);
         } else if (slot < ORR_SLOT_COUNT && state == ONCE_OPEN) {
             orr_slot_set_put(&moves->once_open, slot, true);
+        } else if (slot <= version && version < ORR_SLOT_COUNT && state == INHERITED) {
+            orr_slot_set_add_range(&node->strays.inherited,
+                                   (OrrSlotRange){slot, (uint16_t)version});
         } else {
             decode_guard(&moves->guards, state, version);
         }

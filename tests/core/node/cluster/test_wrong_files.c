@@ -272,6 +272,41 @@ test_a_short_log_is_reported(void)
     }
 }
 
+/* Only the dead replica has the write that the log of its primary has lost. */
+static void
+test_a_short_log_outlasts_a_restart(void)
+{
+    OrrSettings settings = quick_settings();
+    Box *box = box_new(3, 1, &settings);
+    GByteArray *log;
+    guint size;
+
+    box_boot_all(box);
+    box_run(box, 5 * N);
+    T_STR_EQ(box_ask(box, 1, "SET c old"), "+OK\r\n");
+    box_run(box, 5 * N);
+    log = box_find_file(&box->nodes[1], ORR_FILE_LOG, 1, false)->bytes;
+    size = log->len;
+    T_STR_EQ(box_ask(box, 1, "SET c new"), "+OK\r\n");
+    box_run(box, N / 20);
+    box_kill(box, 4);
+    (void)box_event(box, 1, &(OrrEvent){.type = ORR_EVENT_LEAVE});
+    box_run(box, N / 10);
+    box_kill(box, 1);
+    g_byte_array_set_size(log, size);
+    box_boot(box, 1);
+    T_EQ(box_trace_count(box, "was cut short"), 1);
+    box_run(box, 2 * N);
+    restart(box, 1);
+    box_run(box, 2 * N);
+    T_EQ(box_owner(box, 7365), -1);
+
+    box_boot(box, 4);
+    box_run(box, 5 * N);
+    T_STR_EQ(box_ask(box, 4, "GET c"), "$3\r\nnew\r\n");
+    box_free(box);
+}
+
 /* Replica 4 has missed a write, dead or cut off. Replica 7 has it and is down while the primary
  * is emptied. The wait ends when replica 7 returns, or by an operator's command. */
 static void
@@ -357,6 +392,7 @@ static const Test TESTS[] = {
     TEST(test_a_primary_is_emptied_as_lww_ends),
     TEST(test_an_emptied_replica_declines_an_old_offer),
     TEST(test_a_short_log_is_reported),
+    TEST(test_a_short_log_outlasts_a_restart),
 };
 
 T_MAIN("wrong files", TESTS)
