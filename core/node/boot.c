@@ -5,6 +5,7 @@
 #include "node/base/coordinator.h"
 #include "node/cluster/apply.h"
 #include "node/cluster/other_settings.h"
+#include "node/data/doubts.h"
 #include "node/internal.h"
 #include "node/lww/lww_node.h"
 #include "node/moves/keys/move.h"
@@ -80,7 +81,8 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_persist_restore_offsets(node->persist, context->members);
     orr_persist_restore_bans(node->persist, context->members, node->now.mono_ns);
     orr_node_restore_settings(node, saved);
-    orr_node_restore_emptied(node, saved->held, saved->doubts);
+    node->emptied.held = saved->held;
+    orr_doubts_restore(node, saved->doubts);
     orr_node_restore_left_slots(node, saved->missed);
     node->role.last_led.epoch = saved->last_led;
     node->role.elected = saved->elected;

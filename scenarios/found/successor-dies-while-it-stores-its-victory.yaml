@@ -3,14 +3,14 @@
 #
 # Source: a review of the code.
 #
-# Shows: a primary that starts just after its election searches for moved keys.
+# Shows: a successor stores with its victory that it must search for moved keys.
 #
 # Must hold: both keys are found.
 
 scenario: successor dies while it stores its victory
 version: 1
 source: a review of the code
-shows: a primary that starts just after its election searches for moved keys
+shows: a successor stores with its victory that it must search for moved keys
 holds: both keys are found
 seed: 1
 run: 20s

@@ -86,7 +86,7 @@ typedef struct OrrSavedState {
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool left_no_writes;   /* Its shard then had all its data. */
     bool lacks_seed;       /* See OrrMeets. */
-    uint8_t doubts;        /* See OrrEmptied. */
+    uint8_t doubts;        /* These are flags of OrrDoubt. */
     bool has_old_strays;   /* See OrrStrays. */
     OrrId next_primary;    /* See OrrShardChange. */
     OrrSavedCommit commit;

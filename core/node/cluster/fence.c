@@ -9,6 +9,7 @@
 #include "node/cluster/new_disk.h"
 #include "node/cluster/other_settings.h"
 #include "node/data/copies.h"
+#include "node/data/doubts.h"
 #include "node/internal.h"
 
 static const char *const FENCE_NAMES[] = {
@@ -92,11 +93,12 @@ offset_in_own_epoch(const OrrNode *node)
 static bool
 may_lack_own_data(const OrrNode *node)
 {
+    bool is_new_disk =
+        !node->context.rebooted || ((node->emptied.doubts & ORR_DOUBT_NOT_SERVED) != 0 &&
+                                    offset_in_own_epoch(node) < node->context.offset);
     /* It has won its epoch with an earlier disk, and has since copied from a former primary. */
-    bool has_older_copy =
-        (!node->context.rebooted || offset_in_own_epoch(node) < node->context.offset) &&
-        !node->role.promoted && node->context.offset > 0 &&
-        orr_node_self(node)->shard->since > 1;
+    bool has_older_copy = is_new_disk && !node->role.promoted && node->context.offset > 0 &&
+                          orr_node_self(node)->shard->since > 1;
 
     return orr_node_lacks_old_data(node) ||
            ((orr_node_may_have_old_files(node) || has_older_copy) && node->era.kind->streams &&
@@ -469,6 +471,9 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
         orr_election_renew(node->election, node->now.mono_ns); /* that was for its vote only */
     }
     orr_node_warn_of_loss(node, out);
+    if (node->strays.missed.count > 0 && !orr_node_is_primary(node)) {
+        orr_node_confirm_left_slots(node);
+    }
     node->context.behind = fence == ORR_FENCE_BEHIND;
     node->context.yielding = fence == ORR_FENCE_PAUSED || fence == ORR_FENCE_BEHIND;
     if (fence == node->role.fence) {

@@ -108,7 +108,6 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     OrrAddress address = primary != NULL ? primary->address : (OrrAddress){{0}, 0, 0};
 
     sync_before_takeover(node, primary, out);
-    orr_node_confirm_left_slots(node);
     /* A former primary lists its lost writes when it follows a successor, but that one has
      * left. */
     if (primary == NULL && shard->slot_count == 0 && node->role.listed_in != shard->epoch) {

@@ -68,7 +68,10 @@ clear_left_slots(OrrNode *node)
 {
     if (node->strays.missed.count > 0) {
         node->strays.missed = (OrrSlotSet){0};
+        orr_node_flush_data(node, node->out); /* The deletes of the old keys go first. */
+        (void)orr_node_sync_data(node, node->out);
         orr_persist_missed(node->persist, &node->strays.missed);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, node->out);
     }
 }
 
@@ -256,8 +259,8 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
                                      is_foreign, node, out);
     }
     strays->taken = (OrrSlotSet){0};
-    clear_left_slots(node);
     sync_drops(node, before, out);
+    clear_left_slots(node);
 }
 
 bool

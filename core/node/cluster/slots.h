@@ -39,7 +39,7 @@ typedef struct OrrStrays {
     /* An operator has assigned these slots anew while a shard was dead, and some shard has yet
      * to say that it has no keys of them (move_missed.c). */
     OrrSlotSet assigned;
-    OrrSlotSet inherited; /* A move has brought these of them. */
+    OrrSlotSet inherited; /* A move has brought these of them, and the table lacks that. */
     /* The last delete of keys whose slots were taken ends at this offset; 0: none is pending.
      */
     uint64_t dropped_until;

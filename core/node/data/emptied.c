@@ -11,45 +11,11 @@
 #include "data/replication_node.h"
 #include "membership/members.h"
 #include "node/data/copies.h"
+#include "node/data/doubts.h"
 
 /* The node may have lost its data files, and no member has said how much they held. No record
  * is so short. The primary then waits for its replicas, but has no loss to report. */
 #define HELD_UNKNOWN 1u
-/* These are the flags of OrrEmptied.doubts. */
-#define SHORT_LOG 1u
-#define PARTIAL_COPY 2u
-
-void
-orr_node_restore_emptied(OrrNode *node, uint64_t held, uint8_t doubts)
-{
-    node->emptied.held = held;
-    node->emptied.doubts |= doubts;
-    node->emptied.has_short_log |= (doubts & SHORT_LOG) != 0;
-    node->emptied.is_catching_up |= (doubts & PARTIAL_COPY) != 0;
-}
-
-void
-orr_node_note_short_log(OrrNode *node)
-{
-    node->emptied.has_short_log = true;
-    node->emptied.doubts |= SHORT_LOG;
-    orr_persist_doubts(node->persist, node->emptied.doubts);
-}
-
-static void
-update_doubts(OrrNode *node, bool is_up_to_date, OrrEffects *out)
-{
-    OrrEmptied *self = &node->emptied;
-    bool is_partial = self->is_catching_up && !self->has_backup && node->context.offset > 0 &&
-                      node->era.kind->streams && !orr_node_may_lose_data(node);
-    uint8_t doubts = is_up_to_date ? 0 : self->doubts | (is_partial ? PARTIAL_COPY : 0);
-
-    if (doubts != self->doubts) {
-        self->doubts = doubts;
-        orr_persist_doubts(node->persist, doubts);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
-    }
-}
 
 static void
 set_held(OrrNode *node, uint64_t held, OrrEffects *out)
@@ -150,6 +116,7 @@ orr_node_note_missing_files(OrrNode *node)
 {
     node->emptied.is_catching_up = true;
     node->emptied.has_backup = false;
+    orr_doubts_add(node, ORR_DOUBT_NOT_SERVED);
     if (node->emptied.held == 0 && !orr_node_may_lose_data(node)) {
         node->emptied.held = HELD_UNKNOWN;
         orr_persist_held(node->persist, HELD_UNKNOWN);
@@ -267,10 +234,9 @@ void
 orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
 {
     bool serves = node->role.has_led && orr_node_leads(node);
-    bool is_up_to_date = serves || node->context.in_sync_ns >= 0;
 
-    node->emptied.is_catching_up &= !is_up_to_date;
-    update_doubts(node, is_up_to_date, out);
+    node->emptied.is_catching_up &= !serves && node->context.in_sync_ns < 0;
+    orr_doubts_update(node, serves, out);
     if (node->emptied.provisional_until != 0 &&
         (node->now.mono_ns >= node->emptied.provisional_until || !orr_node_is_primary(node) ||
          !node->era.kind->streams)) {

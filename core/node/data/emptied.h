@@ -15,14 +15,10 @@ typedef struct OrrEmptied {
     bool has_short_log;  /* A start has found less of the log than the node had synced. */
     bool is_catching_up; /* It began empty or restored, and has not been up to date since. */
     bool has_backup;     /* This process began with the data files of a backup. */
-    uint8_t doubts;      /* STATE has these flags, so a short log and a partial copy outlast a
-                            restart. */
+    uint8_t doubts;      /* These are flags of OrrDoubt. */
     OrrTime provisional_until; /* it has begun to serve without files; or 0 */
 } OrrEmptied;
 
-void orr_node_restore_emptied(OrrNode *node, uint64_t held, uint8_t doubts);
-/* Call it before the commit of the boot, which forgets how long the log was. */
-void orr_node_note_short_log(OrrNode *node);
 /* A member says how far the data of this node's shard went. */
 void orr_node_hear_of_data(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse,
                            OrrEffects *out);

@@ -4,6 +4,7 @@ core_sources += files(
   'data.c',
   'data_files.c',
   'disk_health.c',
+  'doubts.c',
   'emptied.c',
   'evict.c',
   'expiry.c',

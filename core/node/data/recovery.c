@@ -2,6 +2,7 @@
 #include "data/log_node.h"
 #include "data/replication_node.h"
 #include "node/data/copies.h"
+#include "node/data/doubts.h"
 #include "node/internal.h"
 
 #define LOGS_MAX 64u /* So many logs count as `log-rotate-size`, however short they are. */
@@ -113,7 +114,8 @@ warn_of_short_log(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out
             end.generation, end.sequence - recovery->sequence);
 
         orr_node_warn(node, text, out);
-        orr_node_note_short_log(node);
+        node->emptied.has_short_log = true;
+        orr_doubts_add(node, ORR_DOUBT_SHORT_LOG);
     }
 }
 

@@ -178,10 +178,6 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
         put_voters(node, saved->voters);
     }
     node->role.electors_saved = saved->electors.size / sizeof(OrrId);
-    /* A successor stores its victory before it stores its search for unknown moves. */
-    if (node->role.electors_saved > 0 && orr_node_is_primary(node)) {
-        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
-    }
     orr_election_resume(node->election, node->now.mono_ns, candidates,
                         saved->promises.size / sizeof(OrrId), electors,
                         node->role.electors_saved);

@@ -3,6 +3,7 @@
 #include "election/kinds.h"
 #include "membership/lease_length.h"
 #include "node/cluster/apply.h"
+#include "node/data/doubts.h"
 #include "node/epoch_vote/kind.h"
 
 /* This node's own claim */
@@ -57,6 +58,11 @@ orr_primary_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEf
     node->role.claim.is_renewal = orr_node_is_primary(node);
     if (until != ORR_NEVER && !orr_node_is_primary(node)) { /* by a majority */
         orr_persist_elected(node->persist, self->incarnation + 1);
+    }
+    /* The search for moves that this node has missed begins only after the commit. */
+    if (!orr_node_is_primary(node) && node->context.in_sync_ns < 0) {
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
+        orr_doubts_add(node, ORR_DOUBT_DUE_SEARCH);
     }
     node->context.claiming = true;
     node->role.handover.waiting = false;

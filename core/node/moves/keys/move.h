@@ -157,14 +157,16 @@ typedef struct OrrOffer {
 typedef struct OrrMoveSearch {
     bool is_running;
     bool is_in_table;
+    bool has_news;   /* The table lacks some slots of `inherited`. */
     uint64_t number; /* of the question; 0: nobody has been asked */
     OrrTime ask_at;
     /* Commands for missing keys wait until then. 0: nobody has been asked. -1: none waits. */
     OrrTime waits_until;
-    GArray *answered;   /* of OrrId: the shards that have no keys left to compare */
-    OrrSlotSet found;   /* The keys of these slots are still to be compared. */
-    OrrSlotSet deleted; /* the bits of the Bloom filter */
-    uint64_t groups;    /* A key of these groups has been deleted. */
+    GArray *answered;     /* of OrrId: the shards that have no keys left to compare */
+    OrrSlotSet found;     /* The keys of these slots are still to be compared. */
+    OrrSlotSet deleted;   /* the bits of the Bloom filter */
+    OrrSlotSet inherited; /* An earlier owner may have deleted any key of these slots. */
+    uint64_t groups;      /* A key of these groups has been deleted. */
     uint64_t groups_in_table;
     OrrVersion unnoted_from; /* The table may lack deletes from this version on; or 0. */
     uint64_t awaited_table;  /* Deletes wait until this table is stored; or 0. */
@@ -175,8 +177,7 @@ typedef struct OrrMoveSearch {
 /* These fields of the table guard the return of a slot. The first three are from OrrStrays. */
 typedef struct OrrMoveGuards {
     uint64_t assigned_groups;
-    uint64_t assigned_count;  /* The groups were computed from this many slots. */
-    uint64_t inherited_count; /* The table has this many slots of OrrStrays.inherited. */
+    uint64_t assigned_count; /* The groups were computed from this many slots. */
     uint64_t dropped_until;
     uint64_t
         thrown_until; /* A replica below this offset has a copy that was thrown away; or 0. */

@@ -276,6 +276,9 @@ learn_table(OrrNode *node, const OrrMove *move, OrrEffects *out)
     moves->epoch = move->epoch;
     moves->number = move->number;
     moves->map_digest = move->version;
+    if (moves->map_digest == orr_mates_slots_digest(node)) {
+        node->strays.inherited = (OrrSlotSet){0}; /* This table has them. */
+    }
     moves->on_disk = 0;
     node->change++;
     table = orr_open_encode(node);

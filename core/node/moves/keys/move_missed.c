@@ -80,8 +80,9 @@ update_table(OrrNode *node, OrrEffects *out)
         search->groups |= search->void_groups;
     }
     has_new_group = search->groups != search->groups_in_table;
-    if (!search->is_in_table || has_new_group) {
+    if (!search->is_in_table || has_new_group || search->has_news) {
         search->is_in_table = true;
+        search->has_news = false;
         search->unnoted_from = orr_keyspace_version(node->keyspace) + 1;
         search->groups_in_table = search->groups;
         orr_open_changed(node, out);
@@ -307,8 +308,7 @@ orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell)
         ORR_OK) {
         return true; /* The key has expired, and is still to be deleted. */
     }
-    /* An earlier owner of the slot does not tell this node of its deletes. */
-    return orr_slot_set_has(&node->strays.inherited, cell->slot) ||
+    return orr_slot_set_has(&search->inherited, cell->slot) ||
            (search->void_groups & group_of(cell->slot)) != 0 ||
            ((search->groups & group_of(cell->slot)) != 0 &&
             orr_slot_set_has(&search->deleted, bit_of(cell->key)));
@@ -592,9 +592,7 @@ update_guards(OrrNode *node, OrrEffects *out)
         stored->assigned_count = strays->assigned.count;
         groups = groups_of(&strays->assigned);
     }
-    if (groups != stored->assigned_groups || strays->dropped_until != stored->dropped_until ||
-        strays->inherited.count != stored->inherited_count) {
-        stored->inherited_count = strays->inherited.count;
+    if (groups != stored->assigned_groups || strays->dropped_until != stored->dropped_until) {
         stored->assigned_groups = groups;
         stored->dropped_until = strays->dropped_until;
         orr_open_changed(node, out);
@@ -616,6 +614,20 @@ has_table_of_primary(const OrrNode *node)
            (node->context.offset > 0 || node->role.unknown_moves != ORR_UNKNOWN_MOVES_BY_FAULT);
 }
 
+static void
+take_inherited(OrrNode *node)
+{
+    OrrSlotSet *slots = &node->strays.inherited;
+
+    for (uint32_t slot = 0; slots->count > 0 && is_searching(node); slot++) {
+        if (orr_slot_set_has(slots, slot)) {
+            orr_slot_set_put(slots, slot, false);
+            orr_slot_set_put(&node->moves->search.inherited, slot, true);
+            node->moves->search.has_news = true;
+        }
+    }
+}
+
 void
 orr_missed_settle(OrrNode *node, OrrEffects *out)
 {
@@ -627,6 +639,7 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
          node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR)) {
         begin(node);
     }
+    take_inherited(node);
     if (is_searching(node) && !node->era.kind->streams) {
         search->groups = search->void_groups = UINT64_MAX; /* Any member of lww may delete. */
     }

@@ -27,7 +27,7 @@
 #define FOUND 18u     /* This state marks a slot of OrrMoveSearch.found. */
 #define ONCE_OPEN 21u /* This state marks a closed slot of OrrMoves.once_open. */
 #define INHERITED                                                                              \
-    22u /* A run of OrrStrays.inherited begins at the slot, and ends at the version. */
+    22u /* A run of OrrMoveSearch.inherited begins at the slot, and ends at the version. */
 #define UNNOTED 19u /* The version of this state is OrrMoveSearch.unnoted_from. */
 
 /* The first index whose slot is not below `slot`. */
@@ -206,7 +206,7 @@ orr_open_encode(const OrrNode *node)
         }
     }
     encode_guards(moves, bytes);
-    encode_inherited(&node->strays.inherited, bytes);
+    encode_inherited(&moves->search.inherited, bytes);
     orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
@@ -307,7 +307,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
         } else if (slot < ORR_SLOT_COUNT && state == ONCE_OPEN) {
             orr_slot_set_put(&moves->once_open, slot, true);
         } else if (slot <= version && version < ORR_SLOT_COUNT && state == INHERITED) {
-            orr_slot_set_add_range(&node->strays.inherited,
+            orr_slot_set_add_range(&moves->search.inherited,
                                    (OrrSlotRange){slot, (uint16_t)version});
         } else {
             decode_guard(&moves->guards, state, version);
