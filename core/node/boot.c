@@ -82,6 +82,9 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_persist_restore_bans(node->persist, context->members, node->now.mono_ns);
     orr_node_restore_settings(node, saved);
     node->emptied.held = saved->held;
+    if (!saved->found || orr_node_is_restored(node)) {
+        orr_doubts_add(node, ORR_DOUBT_LOST_GRANTS);
+    }
     orr_doubts_restore(node, saved->doubts);
     orr_node_restore_left_slots(node, saved->missed);
     node->role.last_led.epoch = saved->last_led;

@@ -78,9 +78,10 @@ orr_lease_yield(OrrMember *owner, uint64_t epoch)
     owner->probe.yielded = epoch;
 }
 
-/* A node with an empty disk cannot tell whether it is new or wiped. If it is wiped, a successor
- * of `owner` may still hold its lease. That is possible only if the owner's lease has lapsed,
- * and some other member of the shard is unknown, or has not yet reported that it is a replica.
+/* A node with an empty disk cannot tell whether it is new or wiped. If it is wiped or restored,
+ * a successor of `owner` may still hold its lease. That is possible only if the owner's lease
+ * has lapsed, and some other member of the shard is unknown, or has not yet reported that it is
+ * a replica.
  */
 static bool
 may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
@@ -88,7 +89,8 @@ may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
 {
     const OrrContext *context = leases->context;
 
-    if (context->rebooted || now_ns - context->boot_ns >= context->lease_length.longest_ns ||
+    if ((context->rebooted && !context->may_lack_grants) ||
+        now_ns - context->boot_ns >= context->lease_length.longest_ns ||
         (pulse->flags & ORR_PULSE_ACCORD) == 0 || orr_imitates(context->settings)) {
         return false;
     }

@@ -112,8 +112,10 @@ typedef struct OrrContext {
     OrrSlotsRecord unsaved_claims;
     bool has_unsaved_offset; /* Its answer to a probe has OrrPulse.has_unsaved_offset. */
     bool lacks_successor;    /* This replica is stopping, and could hand over to nobody. */
-    uint64_t held_since; /* With `holds_slots`: the slot map has had them since this change. */
-    OrrTime voted_at;    /* The node last gave a new vote at this time; or 0. */
+    bool may_lack_grants; /* Its disk is new or restored, and lacks the latest votes and grants.
+                           */
+    uint64_t held_since;  /* With `holds_slots`: the slot map has had them since this change. */
+    OrrTime voted_at;     /* The node last gave a new vote at this time; or 0. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -220,9 +220,15 @@ static bool
 waits_to_hear_mates(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
+    const OrrShard *shard = orr_node_self(node)->shard;
 
-    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
-         mate = mate->next_mate) {
+    /* After a restart its disk may have the shard's slots, but no members yet. */
+    if (node->context.offset == 0 && shard->slot_count > 0 &&
+        orr_members_find(node->context.members, &shard->primary) == NULL &&
+        !orr_detector_synced(node->detector)) {
+        return orr_quiesce_park(node, orr_command_client(context));
+    }
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
         if (node->context.offset == 0 && mate->pulse_at == 0 &&
             orr_copies_can_store(node, mate)) {
             (void)orr_copies_probe(node,

@@ -8,6 +8,7 @@ void
 orr_doubts_restore(OrrNode *node, uint8_t doubts)
 {
     node->emptied.doubts |= doubts;
+    node->context.may_lack_grants = (node->emptied.doubts & ORR_DOUBT_LOST_GRANTS) != 0;
     node->emptied.has_short_log |= (doubts & ORR_DOUBT_SHORT_LOG) != 0;
     node->emptied.is_catching_up |= (doubts & ORR_DOUBT_PARTIAL_COPY) != 0;
     if ((doubts & ORR_DOUBT_DUE_SEARCH) != 0) {
@@ -49,6 +50,9 @@ orr_doubts_update(OrrNode *node, bool serves, OrrEffects *out)
 {
     unsigned doubts = present_doubts(node, serves);
 
+    if (node->now.mono_ns - node->context.boot_ns < node->context.lease_length.longest_ns) {
+        doubts |= node->emptied.doubts & ORR_DOUBT_LOST_GRANTS;
+    }
     if (doubts == node->emptied.doubts) {
         return;
     }

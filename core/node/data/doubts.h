@@ -10,6 +10,8 @@ typedef enum OrrDoubt {
     ORR_DOUBT_PARTIAL_COPY = 2, /* The node began empty, and has not caught up since. */
     ORR_DOUBT_NOT_SERVED = 4,   /* The node began empty, and has not served since. */
     ORR_DOUBT_DUE_SEARCH = 8,   /* The table of open slots may lack moves (move_missed.c). */
+    ORR_DOUBT_LOST_GRANTS =
+        16, /* Leases that it granted with an earlier disk may still stand. */
 } OrrDoubt;
 
 void orr_doubts_restore(OrrNode *node, uint8_t doubts);

@@ -102,6 +102,17 @@ orr_era_update_filling(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* This node may have had a status from the mate before its own restart. */
+static bool
+may_have_data(const OrrLwwInside *self, const OrrLwwMate *mate, const OrrMember *member)
+{
+    if (mate->incarnation == 0) {
+        return member->probe.answered != 0 && member->probe.merged_at != 0;
+    }
+    return mate->era == self->era.number && (mate->flags & ORR_ERA_FILLING) == 0 &&
+           mate->incarnation >= member->incarnation;
+}
+
 /* A status may wait for a slow disk, but the answers to probes do not. */
 static bool
 has_living_source(const OrrNode *node)
@@ -112,8 +123,7 @@ has_living_source(const OrrNode *node)
         const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
         const OrrMember *member = orr_members_find(node->context.members, &mate->id);
 
-        if (member != NULL && mate->era == self->era.number &&
-            (mate->flags & ORR_ERA_FILLING) == 0 && mate->incarnation >= member->incarnation &&
+        if (member != NULL && may_have_data(self, mate, member) &&
             node->now.mono_ns - member->probe.answered <
                 node->config.settings.node_timeout_ns) {
             return true;
