@@ -73,6 +73,9 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     node->meets.lacks_seed = (saved->voters == 0 || saved->lacks_seed) &&
                              node->config.slot_range_count > 0 && node->config.seed_count > 0;
     orr_persist_lacks_seed(node->persist, node->meets.lacks_seed);
+    if (orr_id_is_none(&node->config.cluster) && node->config.slot_range_count > 0) {
+        node->meets.former_cluster = saved->former_cluster;
+    }
     node->strays.may_be_old = saved->has_old_strays;
     orr_persist_old_strays(node->persist, saved->has_old_strays);
     orr_restored_begin(node, saved->found && saved->file_count > 0);

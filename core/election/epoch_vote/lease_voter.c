@@ -98,7 +98,8 @@ may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
         return true;
     }
     for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != owner && mate != context->members->self && !mate->probe.is_replica) {
+        if (mate != owner && mate != context->members->self && orr_member_counts(mate) &&
+            !mate->probe.is_replica && !orr_detector_process_dead(leases->detector, mate)) {
             return true;
         }
     }

@@ -409,6 +409,12 @@ orr_persist_missed(OrrPersist *persist, const OrrSlotSet *slots)
 }
 
 void
+orr_persist_former_cluster(OrrPersist *persist, const OrrId *cluster)
+{
+    set(persist->state, TAG_FORMER_CLUSTER, cluster->bytes, ORR_ID_SIZE);
+}
+
+void
 orr_persist_doubts(OrrPersist *persist, uint8_t doubts)
 {
     set_u64(persist, TAG_DOUBTS, doubts);

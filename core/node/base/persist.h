@@ -86,6 +86,7 @@ typedef struct OrrSavedState {
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool left_no_writes;   /* Its shard then had all its data. */
     bool lacks_seed;       /* See OrrMeets. */
+    OrrId former_cluster;  /* See OrrMeets. */
     uint8_t doubts;        /* These are flags of OrrDoubt. */
     bool has_old_strays;   /* See OrrStrays. */
     OrrId next_primary;    /* See OrrShardChange. */
@@ -121,6 +122,7 @@ bool orr_persist_is_changing_data(const OrrPersist *persist);
 void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count);
 void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);
 void orr_persist_missed(OrrPersist *persist, const OrrSlotSet *slots);
+void orr_persist_former_cluster(OrrPersist *persist, const OrrId *cluster);
 void orr_persist_doubts(OrrPersist *persist, uint8_t doubts);
 /* The incarnation that begins with its election: it refutes tombstones of earlier ones. */
 void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);

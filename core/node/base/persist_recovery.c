@@ -46,6 +46,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     OrrReader shard = value_of(persist->state, TAG_SHARD);
     OrrReader voters = value_of(persist->state, TAG_VOTERS);
     OrrReader next_primary = value_of(persist->state, TAG_NEXT_PRIMARY);
+    OrrReader former_cluster = value_of(persist->state, TAG_FORMER_CLUSTER);
     OrrReader settings = value_of(persist->state, TAG_SETTINGS);
     OrrFact fact;
 
@@ -92,6 +93,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;
     saved->missed = value_of(persist->state, TAG_MISSED).rest;
+    saved->former_cluster = orr_take_id(&former_cluster);
     saved->doubts = (uint8_t)read_number(persist, TAG_DOUBTS);
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
     saved->left_no_writes = value_of(persist->state, TAG_LEFT_NO_WRITES).rest.size > 0;

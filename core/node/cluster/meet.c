@@ -147,6 +147,8 @@ orr_node_note_foreign_probe(OrrNode *node, const OrrMessage *message, OrrEffects
         message->type == ORR_MESSAGE_PING && !orr_node_has_foreign_address(node) &&
         (message->pulse.flags & (ORR_PULSE_BLANK | ORR_PULSE_FOUNDING)) == 0) {
         node->meets.former_cluster = message->cluster;
+        orr_persist_former_cluster(node->persist, &message->cluster);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
         node->context.members->change++;
         orr_node_warn(
             node, "a cluster has a member at this address: remove `slots`, or set `cluster`",

@@ -157,8 +157,10 @@ knows_nothing_of_shard(const OrrNode *node)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
 
-    return has_yet_to_join(node) && node->context.offset == 0 && shard->slot_count == 0 &&
-           orr_members_primary_of(node->context.members, shard) == NULL;
+    return has_yet_to_join(node) && node->context.offset == 0 &&
+           (shard->slot_count == 0
+                ? orr_members_primary_of(node->context.members, shard) == NULL
+                : !orr_detector_synced(node->detector));
 }
 
 /* A restored copy is whole, and may be of a history that the operator wants back. */

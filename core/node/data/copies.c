@@ -101,6 +101,20 @@ orr_node_is_safe(const OrrNode *node, uint64_t position, OrrHolders need)
            (need.all != ORR_MATES_ELECTABLE || !orr_mates_may_be_unknown(node));
 }
 
+bool
+orr_node_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
+{
+    if (orr_node_may_lose_data(node) ||
+        orr_node_is_safe(node, offset, (OrrHolders){.disk = true})) {
+        return true;
+    }
+    orr_node_flush_data(node, out);
+    if (node->data.log_file.sync_op == 0 && !node->data.disk_failed) {
+        (void)orr_node_sync_data(node, out);
+    }
+    return false;
+}
+
 uint32_t
 orr_copies_acked(const OrrNode *node, uint64_t position)
 {

@@ -14,6 +14,9 @@ orr_copies_position(const OrrNode *node)
 
 /* True if at least the places in `need` have this node's writes up to `position`. */
 bool orr_node_is_safe(const OrrNode *node, uint64_t position, OrrHolders need);
+/* True if a power cut would not undo the data up to `offset`, or the settings allow that. If
+ * not, it starts a sync. */
+bool orr_node_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out);
 /* The number of other members that have them, for WAIT. */
 uint32_t orr_copies_acked(const OrrNode *node, uint64_t position);
 

@@ -1,5 +1,6 @@
 #include "node/data/doubts.h"
 
+#include "node/data/copies.h"
 #include "node/internal.h"
 
 #define OF_DATA (ORR_DOUBT_SHORT_LOG | ORR_DOUBT_PARTIAL_COPY)
@@ -26,6 +27,17 @@ orr_doubts_add(OrrNode *node, OrrDoubt doubt)
     orr_persist_doubts(node->persist, node->emptied.doubts);
 }
 
+bool
+orr_doubts_stand(OrrNode *node)
+{
+    if (orr_node_is_primary(node) || (node->emptied.doubts & ORR_DOUBT_NOT_SERVED) == 0) {
+        return false;
+    }
+    node->emptied.doubts &= (uint8_t)~ORR_DOUBT_NOT_SERVED;
+    orr_persist_doubts(node->persist, node->emptied.doubts);
+    return true;
+}
+
 static unsigned
 present_doubts(const OrrNode *node, bool serves)
 {
@@ -45,6 +57,18 @@ present_doubts(const OrrNode *node, bool serves)
                : doubts;
 }
 
+/* A doubt about the data ends only when the disk has the data that refute it. */
+static bool
+has_synced_whole_copy(OrrNode *node, OrrEffects *out)
+{
+    OrrEmptied *self = &node->emptied;
+    uint64_t offset = orr_copies_position(node);
+
+    self->whole_at = self->whole_at != 0 ? MIN(self->whole_at, offset) : offset;
+    return !node->era.kind->streams ||
+           (!node->data.disk_failed && orr_node_is_synced(node, self->whole_at, out));
+}
+
 void
 orr_doubts_update(OrrNode *node, bool serves, OrrEffects *out)
 {
@@ -53,13 +77,13 @@ orr_doubts_update(OrrNode *node, bool serves, OrrEffects *out)
     if (node->now.mono_ns - node->context.boot_ns < node->context.lease_length.longest_ns) {
         doubts |= node->emptied.doubts & ORR_DOUBT_LOST_GRANTS;
     }
+    if (serves || (node->emptied.doubts & ~doubts & OF_DATA) == 0) {
+        node->emptied.whole_at = 0;
+    } else if (!has_synced_whole_copy(node, out)) {
+        doubts |= node->emptied.doubts & OF_DATA;
+    }
     if (doubts == node->emptied.doubts) {
         return;
-    }
-    /* The data that end a doubt go to the disk first. */
-    if (!serves && (node->emptied.doubts & ~doubts & OF_DATA) != 0) {
-        orr_node_flush_data(node, out);
-        (void)orr_node_sync_data(node, out);
     }
     node->emptied.doubts = (uint8_t)doubts;
     orr_persist_doubts(node->persist, node->emptied.doubts);

@@ -17,6 +17,8 @@ typedef enum OrrDoubt {
 void orr_doubts_restore(OrrNode *node, uint8_t doubts);
 /* The next commit stores the doubt. */
 void orr_doubts_add(OrrNode *node, OrrDoubt doubt);
+/* A replica is about to win an epoch with this disk. True: a commit must store that. */
+bool orr_doubts_stand(OrrNode *node);
 /* Stores the doubts that have arisen or ended since the last call. */
 void orr_doubts_update(OrrNode *node, bool serves, OrrEffects *out);
 

@@ -16,6 +16,7 @@ typedef struct OrrEmptied {
     bool is_catching_up; /* It began empty or restored, and has not been up to date since. */
     bool has_backup;     /* This process began with the data files of a backup. */
     uint8_t doubts;      /* These are flags of OrrDoubt. */
+    uint64_t whole_at;   /* The node caught up at this offset, and is syncing it; or 0. */
     OrrTime provisional_until; /* it has begun to serve without files; or 0 */
 } OrrEmptied;
 

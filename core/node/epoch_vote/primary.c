@@ -64,6 +64,7 @@ orr_primary_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEf
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
         orr_doubts_add(node, ORR_DOUBT_DUE_SEARCH);
     }
+    (void)orr_doubts_stand(node);
     node->context.claiming = true;
     node->role.handover.waiting = false;
     orr_persist_epoch(node->persist, MAX(node->context.current_epoch, epoch));

@@ -3,6 +3,7 @@
 #include "election/fitness.h"
 #include "membership/detector.h"
 #include "node/base/proposals.h"
+#include "node/data/doubts.h"
 #include "node/raft/kind.h"
 
 /* A node never marks itself as failed, but it may be the leader that judges its replica's bid.
@@ -232,6 +233,9 @@ orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out)
     OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_STOOD);
 
     orr_node_note_bid(node);
+    if (orr_doubts_stand(node)) {
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
     request->entry.flags = flags;
     request->entry.number = node->context.current_epoch;
     node->consensus->failover.denial = ORR_VOTE_GRANTED;

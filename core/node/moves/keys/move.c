@@ -269,20 +269,6 @@ orr_move_syncs_arrivals(const OrrNode *node)
 }
 
 bool
-orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
-{
-    if (orr_node_may_lose_data(node) ||
-        orr_node_is_safe(node, offset, (OrrHolders){.disk = true})) {
-        return true;
-    }
-    orr_node_flush_data(node, out);
-    if (node->data.log_file.sync_op == 0 && !node->data.disk_failed) {
-        (void)orr_node_sync_data(node, out);
-    }
-    return false;
-}
-
-bool
 orr_node_keeps_called_off(const OrrNode *node)
 {
     const OrrSlotSet *slots = &node->moves->called_off;

@@ -405,9 +405,6 @@ bool orr_cell_collect(const OrrValue *value, void *cells);
 uint64_t orr_move_next_number(OrrNode *node);
 void orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
 void orr_move_note_moved(OrrNode *node, OrrBytes key);
-/* True if a power cut would not undo the data up to `offset`, or the settings allow that. If
- * not, it starts a sync. */
-bool orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out);
 /* A cache syncs arriving keys, too, as long as its disk works. A power cut could otherwise
  * leave a hash with only some of its fields. */
 bool orr_move_syncs_arrivals(const OrrNode *node);

@@ -10,6 +10,7 @@
  *
  *     source: MOVE_CHECK, ORR_CHECK_ALL --> the target compares, as above
  *                                       <-- MOVE_CHECKED, ORR_CHECK_ALL */
+#include "node/data/copies.h"
 #include "node/moves/keys/move_missed.h"
 
 #include "base/batch.h"
@@ -50,7 +51,7 @@ claim_key(OrrNode *node, OrrEffects *out)
     if (moves->reign_offset == 0) {
         moves->reign_offset = orr_replication_offset(node->replication);
     }
-    if (orr_move_is_synced(node, moves->reign_offset, out) &&
+    if (orr_node_is_synced(node, moves->reign_offset, out) &&
         orr_mates_have(node, ORR_MATES_ELECTABLE, moves->reign_offset)) {
         return CHECK_HERE;
     }

@@ -1,6 +1,7 @@
 /* move_in.c - arrivals at a target: keys come in pieces, are stored and replicated, and are
  * served when the source says that it has them no longer. */
 #include "data/replication_node.h"
+#include "node/data/copies.h"
 #include "node/moves/keys/move_missed.h"
 
 void
@@ -590,7 +591,7 @@ tell_when_safe(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     OrrMove move = {.number = arrival->number, .index = arrival->next, .slot = arrival->slot};
 
     if (sender != NULL && arrival->on_disk &&
-        (naive || (orr_move_is_synced(node, arrival->offset, out) &&
+        (naive || (orr_node_is_synced(node, arrival->offset, out) &&
                    orr_mates_have(node, ORR_MATES_ELECTABLE, arrival->offset)))) {
         move.verdict = ORR_MOVE_KEPT;
         arrival->told = true;

@@ -122,7 +122,7 @@ orr_mates_are_clean(OrrNode *node, OrrEffects *out)
     uint64_t until = MIN(*thrown_until, orr_replication_offset(node->replication));
 
     if (until > 0 && node->era.kind->streams &&
-        (!orr_move_is_synced(node, until, out) ||
+        (!orr_node_is_synced(node, until, out) ||
          !orr_mates_have(node, ORR_MATES_ELECTABLE, until))) {
         orr_replication_ask_acks(node->replication, node->now, out);
         return false;
@@ -417,7 +417,7 @@ orr_mates_follow_removals(OrrNode *node, OrrEffects *out)
             open->removed_at = orr_replication_offset(node->replication);
             orr_replication_ask_acks(node->replication, node->now, out);
         }
-        if (orr_move_is_synced(node, open->removed_at, out) &&
+        if (orr_node_is_synced(node, open->removed_at, out) &&
             orr_mates_have(node, ORR_MATES_ELECTABLE, open->removed_at)) {
             open->has_removal = false;
             node->moves->stir = true;

@@ -347,7 +347,7 @@ has_become_safe(OrrNode *node, uint64_t offset, OrrEffects *out)
     if (is_safe(node, offset)) {
         return true;
     }
-    (void)orr_move_is_synced(node, MIN(offset, orr_copies_position(node)), out);
+    (void)orr_node_is_synced(node, MIN(offset, orr_copies_position(node)), out);
     return false;
 }
 

@@ -1,5 +1,6 @@
 /* move_out.c - transfers of a source: keys go out in pieces, and are deleted when they have
  * arrived. */
+#include "node/data/copies.h"
 #include "node/moves/keys/move_missed.h"
 
 #include "base/batch.h"
@@ -477,7 +478,7 @@ delete_cells(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     transfer->phase = ORR_TRANSFER_DELETED;
     transfer->until = node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
     orr_node_flush_data(node, out);
-    (void)orr_move_is_synced(node, transfer->offset, out);
+    (void)orr_node_is_synced(node, transfer->offset, out);
     orr_replication_ask_acks(node->replication, node->now, out);
 }
 
@@ -547,7 +548,7 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
         }
         break;
     case ORR_TRANSFER_DELETED:
-        if (orr_move_is_synced(node, transfer->offset, out) &&
+        if (orr_node_is_synced(node, transfer->offset, out) &&
             orr_mates_have(node, ORR_MATES_ELECTABLE, transfer->offset)) {
             commit(node, transfer, out);
         } else if (now_ns >= transfer->until) {
