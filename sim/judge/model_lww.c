@@ -546,6 +546,19 @@ sim_model_check_async_rest(const ModelSight *sight)
     }
 }
 
+/* This member serves although it has missed the change to async. The last lww writes of the
+ * former primary may still wait in the network, and then merge. */
+static bool
+may_merge_late(const ModelSight *sight)
+{
+    const ModelHost *host = sight->host;
+
+    return sight->key->merges && machine_of(host) != NULL && host->unsafe_epoch != 0 &&
+           is_member(host, sight->key) && era_is_over(host->model, sight->key) &&
+           host->lww_since_ns < sim_model_shard(host->model, host->shard)->async_ns &&
+           awaits_more(host, sight->key);
+}
+
 void
 sim_model_check(const ModelSight *sight)
 {
@@ -556,8 +569,9 @@ sim_model_check(const ModelSight *sight)
 
     owner.is_primary =
         merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
-    if (sim_model_has_unseen_writes(sight) || ((key->merges || merges) && owner.is_primary &&
-                                               sim_model_has_mate_of_older_era(sight->host))) {
+    if (sim_model_has_unseen_writes(sight) || (owner.is_primary && may_merge_late(sight)) ||
+        ((key->merges || merges) && owner.is_primary &&
+         sim_model_has_mate_of_older_era(sight->host))) {
         key->is_ignored = true;
         return;
     }

@@ -120,7 +120,7 @@ def wipe_node_without_cluster(coordination):
     first.start()
     check(wait_for(lambda: b"another cluster has a member at its address" in ask(first.port, "INFO", "replication"), PATIENCE) and
           first.ask("SET", "key", "new").startswith("-"), "the wiped one refuses writes once the other has reached it")
-    check(wait_for(lambda: first.ask("CLUSTER", "SAVECONFIG") == "+OK", PATIENCE), "it has stored its state")
+    check(wait_for(lambda: ask(first.port, "CLUSTER", "SAVECONFIG") == b"OK", PATIENCE), "it has stored its state")
     kill(first)
     first.start()
     check(wait_for(lambda: b"another cluster has a member at its address" in ask(first.port, "INFO", "replication"), PATIENCE),

@@ -8,6 +8,7 @@ cluster:
   settings: {replication: lww, reads-when-down: yes}
 timeline:
   - 1s: restart n1
+  - 1100ms: drop n2 -> n1 data 100% for 1s
   - 1200ms: expect n2 answers SET k 1 -> OK
   - 1300ms: forget n2 on n1
   - 1301ms: expect n1 answers GET k -> nil

@@ -46,6 +46,7 @@ static void
 test_different_writes_merge(void)
 {
     Box *box = boot(1, lww_settings());
+    bool is_listed = false;
 
     (void)say(box, 0, "HSET h old 1;SET e 1;SET a x");
     isolate(box, 0);
@@ -53,7 +54,11 @@ test_different_writes_merge(void)
     (void)say(box, 1, "SET n 100;DEL h;HSET k f 1;EXPIRE e 60;APPEND a 2");
     heal(box);
     T_EVERYWHERE(box, "GET n;HKEYS h;TYPE k;GET e;GET a", "105 new hash nil x2");
-    T_HAS(say(box, 0, "LWW CONFLICTS MATCH k"), "reason later-field-over-string");
+    for (size_t i = 0; i < 3; i++) { /* Only the first member that sees both lists them. */
+        is_listed |= strstr(say(box, i, "LWW CONFLICTS MATCH k"),
+                            "reason later-field-over-string") != NULL;
+    }
+    T_TRUE(is_listed);
     T_HAS(say(box, 0, "LWW CONFLICTS MATCH a"), "lost_value x1");
     box_free(box);
 }

@@ -310,17 +310,15 @@ test_a_target_follows_an_ask_to_itself(void)
     box_free(box);
 }
 
-/* The slot has gone to a third shard, so the old target puts its keys into the ledger. */
+/* The slot cannot go to a third shard. It is flushed, so the old target puts its keys into the
+ * ledger. */
 static void
 test_outdated_keys_are_listed(void)
 {
     Box *box = rig_abandoned();
-    g_autofree char *line = migrate_line_to(box, OTHER, 5000, "{b}2");
 
-    T_STR_EQ(setslot(box, OTHER, "IMPORTING", SOURCE), OK);
-    T_STR_EQ(setslot(box, SOURCE, "MIGRATING", OTHER), OK);
-    T_STR_EQ(ask(box, SOURCE, line), OK);
-    T_STR_EQ(setslot(box, OTHER, "NODE", OTHER), OK);
+    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "MIGRATING", OTHER), "-TRYAGAIN"));
+    T_STR_EQ(ask(box, SOURCE, "FLUSHALL"), OK);
 
     revive_target(box);
 
