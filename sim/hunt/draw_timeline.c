@@ -17,11 +17,6 @@
 
 #include <string.h>
 
-typedef struct Line {
-    unsigned at_ms; /* Lines with a trigger have UINT_MAX. */
-    char *text;
-} Line;
-
 static bool
 is_small(const SimDraw *draw)
 {
@@ -215,6 +210,7 @@ sim_draw_among(Timeline *self, const GPtrArray *rows, const char *victims, unsig
     g_autofree char *victim = sim_templates_expand(templates, victims);
     g_autofree char *lasts = g_strdup_printf("%ums", lasts_ms);
     g_autofree char *command = NULL;
+    guint first_line = self->lines->len;
 
     if (row == NULL) {
         return;
@@ -223,6 +219,7 @@ sim_draw_among(Timeline *self, const GPtrArray *rows, const char *victims, unsig
     sim_templates_set(templates, "lasts", lasts);
     command = sim_templates_expand(templates, row->text);
     add_lines(self, command, at_ms, trigger);
+    sim_draw_second_start(self, first_line);
     draw->traits |= row->adds;
     self->stops_leaver |= g_str_has_prefix(command, "leave ");
     if (row->closing != NULL) {

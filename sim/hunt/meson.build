@@ -12,6 +12,7 @@ sim_sources += files(
   'draw_restores.c',
   'draw_retirement.c',
   'draw_routine.c',
+  'draw_second_start.c',
   'draw_setup.c',
   'draw_shifting.c',
   'draw_failback.c',

@@ -6,6 +6,11 @@
 
 #define FIRST_MS 1000u
 
+typedef struct Line {
+    unsigned at_ms; /* Lines with a trigger have UINT_MAX. */
+    char *text;
+} Line;
+
 typedef struct Timeline {
     SimDraw *draw;
     GPtrArray *rows[HUNT_PARTS]; /* This run draws from these SimHuntRow. */
@@ -99,6 +104,9 @@ void sim_draw_retirement(Timeline *self);
 
 /* draw_routine.c */
 void sim_draw_routine(Timeline *self);
+
+/* draw_second_start.c: looks at the lines from `first_line` on. */
+void sim_draw_second_start(Timeline *self, guint first_line);
 
 /* draw_shifting.c: returns the time at which the last partition ends. */
 typedef void SimDrawCommand(Timeline *self, unsigned at_ms);
