@@ -95,7 +95,10 @@ own_disk(const OrrGroup *self)
     if (orr_raft_status(self->raft).last_index > 0) {
         return GROUP_DISK_WITH_LOG;
     }
-    return orr_raft_has_first_disk(self->raft) ? GROUP_DISK_FIRST : GROUP_DISK_EMPTY;
+    return orr_raft_has_first_disk(self->raft) ||
+                   (self->founding.has_given_up_first && !orr_raft_is_disk_stored(self->raft))
+               ? GROUP_DISK_FIRST
+               : GROUP_DISK_EMPTY;
 }
 
 void
@@ -326,6 +329,34 @@ list_founders(const OrrGroup *self, OrrRaftMember *founders)
     return listed ? count : 0;
 }
 
+/* Only the founders must store the log. So the other seeds give up their permission first, or
+ * they could later found a second group with it. Returns true if this founder waits for one. */
+static bool
+waits_for_other_seeds(OrrGroup *self)
+{
+    GroupFounding *founding = &self->founding;
+    char address[GROUP_ADDRESS_TEXT_SIZE];
+
+    for (size_t i = count_founders(self); i < founding->circle_count; i++) {
+        if (is_self(self, &founding->circle[i].address) &&
+            orr_raft_has_first_disk(self->raft)) {
+            orr_raft_give_up_first_disk(self->raft);
+            founding->has_given_up_first = true;
+        }
+    }
+    for (size_t i = count_founders(self); i < founding->circle_count; i++) {
+        const GroupAnswer *answer = &founding->circle[i];
+
+        if (!is_self(self, &answer->address) && answer->disk == GROUP_DISK_FIRST) {
+            orr_group_format_address(&answer->address, address);
+            g_snprintf(founding->reason, sizeof founding->reason,
+                       "the seed %s to hear all seeds, and to store that", address);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A member that has voted in a log, and has got no entry of it, asks anew. If then no founder
  * has an entry, the only copy of that log was wiped, and the member leaves it. */
 void
@@ -353,7 +384,8 @@ orr_group_advance_founding(OrrGroup *self)
             ask_members(self);
         }
     }
-    size_t count = may_found(self) ? list_founders(self, founders) : 0;
+    size_t count =
+        may_found(self) && !waits_for_other_seeds(self) ? list_founders(self, founders) : 0;
 
     if (count > 0 && raft.log_id != 0) {
         orr_raft_leave_log(self->raft);

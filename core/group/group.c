@@ -278,12 +278,19 @@ on_event(OrrGroup *self, const OrrEvent *event)
     return ORR_OK;
 }
 
+/* A new record would draw the frames for this name away from the member that keeps it. */
+static bool
+has_metadata_to_announce(const OrrGroup *self)
+{
+    return self->metadata.own_changed && !self->leaving && !orr_group_has_namesake(self);
+}
+
 static void
 run_membership(OrrGroup *self, bool ticks)
 {
     OrrTime now_ns = self->now.mono_ns;
 
-    if (self->metadata.own_changed) {
+    if (has_metadata_to_announce(self)) {
         orr_group_renew(self, self->sender.incarnation);
     }
     if (now_ns >= orr_detector_deadline(self->detector)) {
@@ -379,7 +386,7 @@ orr_group_deadline(const OrrGroup *group)
     if (!group->booted) {
         return ORR_NEVER;
     }
-    if (group->loopback->len > 0 || (group->metadata.own_changed && !group->leaving)) {
+    if (group->loopback->len > 0 || has_metadata_to_announce(group)) {
         return group->now.mono_ns;
     }
     OrrTime deadline_ns = orr_earlier(orr_raft_deadline(group->raft), group->tick_ns);
@@ -401,5 +408,6 @@ orr_group_status(const OrrGroup *group)
     return (OrrGroupStatus){.leader = leader->waits_for == NULL ? leader->known : NULL,
                             .waits_for = leader->waits_for,
                             .member_count = group->view.living->len,
-                            .voter = orr_raft_status(group->raft).voter};
+                            .voter = orr_raft_status(group->raft).voter &&
+                                     !orr_group_has_namesake(group)};
 }

@@ -10,6 +10,8 @@
  */
 #include "group/machine.h"
 
+#include "raft/founding.h"
+
 #define OFFICE_SIZE_MAX (24u + GROUP_NAME_SIZE)
 #define LOG_SIZE_MAX 4096u /* bytes after which a snapshot replaces the log */
 #define TOKEN_START_MAX (INT64_C(1) << 60)
@@ -126,6 +128,9 @@ orr_group_on_raft(OrrGroup *self, const OrrAddress *from, OrrBytes content)
     if (timeout_ns != (uint64_t)self->config.election_timeout_ns) {
         return orr_group_refuse(self, from, "another election timeout");
     }
+    if (orr_group_has_namesake(self)) {
+        return ORR_OK; /* The leader would admit this disk in place of the voter's. */
+    }
     return orr_group_step_raft(self, &event) == ORR_MALFORMED ? ORR_MALFORMED : ORR_OK;
 }
 
@@ -147,13 +152,22 @@ take_beat(OrrGroup *self, const OrrPulse *pulse)
 void
 orr_group_compare_logs(OrrGroup *self, const OrrMember *peer, const OrrPulse *pulse)
 {
+    OrrRaftStatus raft = orr_raft_status(self->raft);
+    bool is_other_log =
+        raft.log_id != 0 && pulse->current_epoch != 0 && raft.log_id != pulse->current_epoch;
+
     if (pulse->offset == 0) {
+        if (is_other_log && self->leader.office.token != 0) {
+            orr_group_on_other_log(self, peer); /* A restart may have lost its commit index. */
+        }
         return;
     }
-    OrrRaftStatus raft = orr_raft_status(self->raft);
-
     orr_group_on_log_heard(self);
-    if (raft.log_id != 0 && raft.log_id != pulse->current_epoch) {
+    if (is_other_log && raft.last_index == 0) {
+        orr_raft_leave_log(self->raft); /* A late frame has drawn it into a dead log. */
+        return;
+    }
+    if (is_other_log) {
         orr_group_on_other_log(self, peer);
         return;
     }

@@ -120,6 +120,7 @@ typedef struct GroupFounding {
     OrrTime listen_ns;    /* the member founds nothing before this time */
     OrrTime log_heard_ns; /* when a member last reported a log */
     char reason[GROUP_REASON_SIZE];
+    bool has_given_up_first; /* This seed is no founder, and has replaced its first disk. */
 } GroupFounding;
 
 /* The only kind of entry, and the state in a snapshot: a leader has taken office.

@@ -41,6 +41,15 @@ tell_voters(OrrGroup *self, OrrBytes content)
     }
 }
 
+/* A restarted member may not know that its last entry is committed. */
+static uint64_t
+last_token(const OrrGroup *self)
+{
+    OrrBytes pending = orr_raft_last_pending(self->raft);
+
+    return pending.size >= 8 ? orr_load_u64(pending.data) : self->leader.office.token;
+}
+
 /* A dropped log does not come back, so only a living member is believed. */
 void
 orr_group_on_rival(OrrGroup *self, const OrrId *sender, OrrBytes content)
@@ -50,10 +59,11 @@ orr_group_on_rival(OrrGroup *self, const OrrId *sender, OrrBytes content)
     uint64_t log_id = orr_take_u64(&reader);
     uint64_t token = orr_take_u64(&reader);
     uint64_t own_log_id = orr_raft_status(self->raft).log_id;
+    uint64_t own_token = last_token(self);
 
-    if (reader.failed || !orr_group_is_living(self, sender) || leader->office.token == 0 ||
+    if (reader.failed || !orr_group_is_living(self, sender) || own_log_id == 0 ||
         log_id == own_log_id ||
-        (token != leader->office.token ? token < leader->office.token : log_id < own_log_id)) {
+        (token != own_token ? token < own_token : log_id < own_log_id)) {
         return;
     }
     tell_voters(self, content);

@@ -222,6 +222,32 @@ orr_raft_has_first_disk(const OrrRaft *raft)
     return raft->state.disk % 2 != 0;
 }
 
+void
+orr_raft_give_up_first_disk(OrrRaft *raft)
+{
+    raft->state.disk &= ~UINT64_C(1);
+    orr_raft_leave_log(raft);
+}
+
+bool
+orr_raft_is_disk_stored(const OrrRaft *raft)
+{
+    return raft->storage.stored.promises == raft->storage.promises;
+}
+
+OrrBytes
+orr_raft_last_pending(const OrrRaft *raft)
+{
+    for (uint64_t index = raft->state.log.last; index > raft->state.commit; index--) {
+        RaftEntry entry = orr_raft_log_entry(&raft->state.log, index);
+
+        if (entry.type == RAFT_ENTRY_COMMAND) {
+            return entry.content;
+        }
+    }
+    return ORR_BYTES_EMPTY;
+}
+
 /* The member becomes a new machine, and keeps only its clock, its random numbers and its files.
  * The next file replaces those. */
 void

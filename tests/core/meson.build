@@ -255,7 +255,7 @@ endforeach
 # a group alone, on a rig of its own; more seeds in `./dev sweep`
 group_rig = static_library('group_rig', 'group/group_rig.c',
   include_directories: test_includes, dependencies: test_deps)
-foreach name : ['group', 'group_leader', 'group_random']
+foreach name : ['group', 'group_leader', 'group_random', 'group_rivals']
   test(name,
     executable('test_' + name, 'group/test_' + name + '.c', c_args: test_args,
       link_with: group_rig, include_directories: test_includes, dependencies: test_deps),

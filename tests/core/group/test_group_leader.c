@@ -1,28 +1,5 @@
 /* The founding of a group, its voters, and the lease of its leader. */
-#include "check.h"
-#include "group_rig.h"
-
-enum { A, B, C, D, E, F };
-
-static Rig *
-formed(int count, int seeds)
-{
-    Rig *rig = rig_new(count, seeds, 1);
-
-    rig_start_all(rig);
-    T_TRUE(rig_await_agreement(rig, 20 * S));
-    return rig;
-}
-
-static OrrGroupStatus
-status_of(const Rig *rig, int member)
-{
-    return orr_group_status(rig->members[member].group);
-}
-
-#define T_WAITS_FOR(rig, member, text)                                                         \
-    T_STR_EQ(status_of(rig, member).waits_for != NULL ? status_of(rig, member).waits_for : "", \
-             text)
+#include "group_cases.h"
 
 static int
 count_voters(const Rig *rig)
@@ -136,20 +113,6 @@ test_a_partition_founds_no_two_groups(void)
         T_TRUE(rig_await_agreement(rig, 10 * S));
         T_EQ(rig_free(rig), 0);
     }
-}
-
-/* Runs until a member on side 0 has founded a log, and returns it. */
-static int
-await_founder(Rig *rig)
-{
-    for (OrrTime end_ns = rig->now_ns + 30 * S; rig->now_ns < end_ns; rig_run(rig, MS / 4)) {
-        for (int i = 0; i < rig->count; i++) {
-            if (rig->members[i].side == 0 && strstr(rig->members[i].traces->str, "founds")) {
-                return i;
-            }
-        }
-    }
-    return NOBODY;
 }
 
 /* A founder is cut off with its new log, and another member takes its address. So a second log
@@ -436,169 +399,6 @@ test_a_voter_that_leaves_is_replaced_at_once(void)
     T_EQ(rig_free(rig), 0);
 }
 
-/* The seeds a, b and c are away until d, e and f have their votes, and are then wiped. */
-static Rig *
-outlived_seeds(void)
-{
-    Rig *rig = formed(6, 3);
-
-    for (int i = A; i <= C; i++) {
-        rig_wipe(rig, i);
-        rig_run(rig, 20 * S);
-    }
-    T_TRUE(rig_leader(rig) >= D);
-    return rig;
-}
-
-static void
-declare_seeds_new(Rig *rig)
-{
-    for (int i = A; i <= C; i++) {
-        rig->members[i].config.first_start = true;
-    }
-}
-
-static void
-cut_seeds_off(Rig *rig, bool cut)
-{
-    rig->members[A].side = rig->members[B].side = rig->members[C].side = cut;
-}
-
-/* Wiped seeds that hear nobody found nothing, even after a restart, or if the operator declares
- * one of them new. They join the old group when they meet it. */
-static void
-test_wiped_seeds_found_no_second_group(void)
-{
-    Rig *rig = outlived_seeds();
-    uint64_t token = rig->token;
-
-    cut_seeds_off(rig, true);
-    rig->members[A].config.first_start = true;
-    for (int round = 0; round < 2; round++) {
-        for (int i = A; i <= C; i++) {
-            rig_kill(rig, i);
-        }
-        rig_start_all(rig);
-        rig_run(rig, 30 * S);
-        T_WAITS_FOR(rig, A,
-                    "a member with files; a new group needs first_start (--init) on seeds "
-                    "without files");
-    }
-    cut_seeds_off(rig, false);
-
-    T_TRUE(rig_await_agreement(rig, 10 * S));
-    T_EQ(rig->token, token);
-    T_EQ(rig_free(rig), 0);
-}
-
-/* The permission to found outlasts a restart, so the seeds may start in any order. */
-static void
-test_a_first_start_is_stored(void)
-{
-    Rig *rig = rig_new(3, 3, 1);
-
-    for (int i = A; i <= C; i++) {
-        rig_start(rig, i);
-        rig_run(rig, S);
-        rig_kill(rig, i);
-        T_FALSE(rig->members[i].config.first_start);
-    }
-    rig_start_all(rig);
-
-    T_TRUE(rig_await_agreement(rig, 5 * S));
-    T_EQ(rig_free(rig), 0);
-}
-
-/* The operator declares wiped seeds new by mistake, at any moment between two probes. They join
- * the old group. */
-static void
-test_new_seeds_listen_before_they_found(void)
-{
-    for (int moment = 0; moment < 8; moment++) {
-        Rig *rig = outlived_seeds();
-        uint64_t token = rig->token;
-
-        rig_run(rig, 130 * MS * moment);
-        declare_seeds_new(rig);
-        rig_start_all(rig);
-        rig_run(rig, 5 * S);
-
-        T_TRUE(rig_agrees(rig));
-        T_EQ(rig->token, token);
-        T_EQ(rig_free(rig), 0);
-    }
-}
-
-/* The operator founds a second group behind a partition, with a clock that is right or a day
- * slow. Once the two have met, they are one group with the greater token. A new partition and a
- * restart of all do not bring the other back. */
-static void
-test_of_two_groups_that_meet_one_gives_way(void)
-{
-    for (int run = 0; run < 8; run++) {
-        Rig *rig = outlived_seeds();
-        int old = rig_leader(rig);
-
-        for (int i = A; i <= C; i++) {
-            rig->members[i].wall_ahead_ms = run % 2 * INT64_C(-86400000);
-        }
-        rig->expects_two_leaders = true;
-        declare_seeds_new(rig);
-        cut_seeds_off(rig, true);
-        rig_start_all(rig);
-        rig_run(rig, 20 * S + 130 * MS * run);
-        T_TRUE(orr_group_token(rig->members[old].group, rig_now(rig, old)) != 0);
-        T_TRUE(status_of(rig, A).leader != NULL && status_of(rig, A).leader[0] <= 'c');
-        cut_seeds_off(rig, false);
-        rig_run(rig, 3 * S);
-
-        rig->expects_two_leaders = false;
-        cut_seeds_off(rig, true);
-        for (int i = A; i <= F; i++) {
-            rig_kill(rig, i);
-        }
-        rig_start_all(rig);
-        rig_run(rig, 20 * S);
-        T_TRUE(rig_leader(rig) != NOBODY && (rig_leader(rig) >= D) == (run % 2 != 0));
-        cut_seeds_off(rig, false);
-        T_TRUE(rig_await_agreement(rig, 10 * S));
-        T_EQ(rig_free(rig), 0);
-    }
-}
-
-/* A fourth process takes the name of each voter in turn. Both say so, nobody advises a wipe,
- * and the voter keeps its name, also when the fourth process leaves. */
-static void
-test_a_second_process_with_a_name_gives_way(void)
-{
-    for (int first = A; first <= C; first++) {
-        Rig *rig = rig_new(4, 3, 1);
-        Member *other = &rig->members[(first + 1) % 3];
-        g_autofree char *reason = g_strdup_printf(
-            "a name of its own: the member at 10.0.0.%d:7000 has the same", first + 1);
-
-        for (int i = A; i <= C; i++) {
-            rig_start(rig, i);
-        }
-        T_REQUIRE(rig_await_agreement(rig, 5 * S));
-        rig->members[D].config.name = rig->members[first].name;
-        rig_start(rig, D);
-        rig_run(rig, 3 * S);
-        g_string_truncate(other->news, 0);
-        rig_run(rig, 20 * S);
-
-        T_WAITS_FOR(rig, D, reason);
-        T_TRUE(strstr(rig->members[D].traces->str, "wipe") == NULL);
-        T_TRUE(strstr(rig->members[first].traces->str, "10.0.0.4:7000 has the name") != NULL);
-        T_TRUE(status_of(rig, first).voter);
-        rig_leave(rig, D);
-        rig_run(rig, S);
-        T_STR_EQ(other->news->str, "");
-        T_TRUE(rig_agrees(rig));
-        T_EQ(rig_free(rig), 0);
-    }
-}
-
 static const Test tests[] = {
     TEST(test_all_usual_seeds_give_a_leader),
     TEST(test_seeds_may_leave_the_member_out),
@@ -617,11 +417,6 @@ static const Test tests[] = {
     TEST(test_foreign_files_are_refused),
     TEST(test_members_stop_naming_a_wiped_leader),
     TEST(test_a_voter_that_leaves_is_replaced_at_once),
-    TEST(test_wiped_seeds_found_no_second_group),
-    TEST(test_a_first_start_is_stored),
-    TEST(test_new_seeds_listen_before_they_found),
-    TEST(test_of_two_groups_that_meet_one_gives_way),
-    TEST(test_a_second_process_with_a_name_gives_way),
 };
 
 T_MAIN("group_leader", tests)
