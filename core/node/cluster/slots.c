@@ -64,14 +64,34 @@ orr_node_is_foreign(const OrrNode *node, uint16_t slot)
 }
 
 static void
+store_left_slots(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)argument;
+    if (status == ORR_OK) {
+        orr_persist_missed(node->persist, &node->strays.missed);
+        (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
+    }
+}
+
+/* The stored mark stays until the disk has the deletes of the old keys. */
+static void
 clear_left_slots(OrrNode *node)
 {
-    if (node->strays.missed.count > 0) {
-        node->strays.missed = (OrrSlotSet){0};
-        orr_node_flush_data(node, node->out); /* The deletes of the old keys go first. */
-        (void)orr_node_sync_data(node, node->out);
-        orr_persist_missed(node->persist, &node->strays.missed);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, node->out);
+    if (node->strays.missed.count == 0) {
+        return;
+    }
+    node->strays.missed = (OrrSlotSet){0};
+    orr_node_flush_data(node, node->out);
+    (void)orr_node_sync_data(node, node->out);
+    uint64_t op = MAX(node->data.log_file.op, node->data.log_file.sync_op);
+
+    if (op != 0) {
+        (void)orr_gate_hold(node->gate, op, store_left_slots, node, 0);
+    } else {
+        store_left_slots(node, node->data.disk_failed ? ORR_REFUSED : ORR_OK, 0, node->now,
+                         node->out);
     }
 }
 

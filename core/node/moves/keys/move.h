@@ -428,8 +428,9 @@ bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
 void orr_mates_note_thrown(OrrNode *node, OrrEffects *out);
 /* A reign begins, and a replica may still have a copy that was thrown away before it. */
 void orr_mates_inherit_thrown(OrrNode *node);
-/* True if no disk or replica has a copy any more that this node threw away. */
-bool orr_mates_are_clean(OrrNode *node, OrrEffects *out);
+/* True if no disk or replica has a copy any more that this node threw away. The table then
+ * loses its guard; otherwise the node asks for acknowledgements. */
+bool orr_mates_confirm_clean(OrrNode *node, OrrEffects *out);
 /* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */
 bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
 /* Moves do not wait for a replica that starts no election before it has caught up. So it must

@@ -292,7 +292,7 @@ orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects
     if (has_old_keys && !orr_node_owns(node, slot)) {
         orr_back_give_up(node, slot, out);
     }
-    return orr_mates_are_clean(node, out);
+    return orr_mates_confirm_clean(node, out);
 }
 
 /* A successor of the source may run the first release. */
@@ -343,7 +343,7 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
                 g_ptr_array_unref(cells);
             }
         }
-    } else if (orr_mates_are_clean(node, out) && !open->has_removal &&
+    } else if (orr_mates_confirm_clean(node, out) && !open->has_removal &&
                propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT) &&
                orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number) &&
                orr_id_equal(&source->id, &asker)) {

@@ -264,7 +264,7 @@ tell_source(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
     OrrMove move = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
 
     if (open->wanted != 0 && !open->returns_keys && primary != NULL &&
-        orr_id_equal(&primary->id, &open->wanted_by) && orr_mates_are_clean(node, out)) {
+        orr_id_equal(&primary->id, &open->wanted_by) && orr_mates_confirm_clean(node, out)) {
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECKED, &move,
                       orr_node_promised(node, NULL, 0, out));
     }
@@ -479,7 +479,7 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
     } else if (open == NULL || open->state == ORR_OPEN_MIGRATING ||
                !orr_id_equal(&open->peer, &peer->shard->id)) {
         if (!orr_in_hurry(node, &peer->shard->id, move->slot) &&
-            orr_mates_are_clean(node, out) &&
+            orr_mates_confirm_clean(node, out) &&
             ((move->flags & ORR_CHECK_RETURN) == 0 ||
              (orr_missed_has_safe_drops(node) &&
               orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number)))) {

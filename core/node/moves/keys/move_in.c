@@ -573,7 +573,7 @@ orr_in_on_abort(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
         return; /* what the primary before this one had taken is still to be found */
     }
     note_done(node->moves, &peer->id, move->number);
-    if (orr_mates_are_clean(node, out)) { /* or it asks again */
+    if (orr_mates_confirm_clean(node, out)) { /* or it asks again */
         orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_ABORTED, &answer,
                       orr_node_promised(node, NULL, 0, out));
     }

@@ -116,7 +116,7 @@ orr_mates_inherit_thrown(OrrNode *node)
 }
 
 bool
-orr_mates_are_clean(OrrNode *node, OrrEffects *out)
+orr_mates_confirm_clean(OrrNode *node, OrrEffects *out)
 {
     uint64_t *thrown_until = &node->moves->guards.thrown_until;
     uint64_t until = MIN(*thrown_until, orr_replication_offset(node->replication));

@@ -386,7 +386,7 @@ orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *ques
             g_byte_array_append(body, text, sizeof text);
         }
     }
-    if (!discards || orr_mates_are_clean(node, out)) {
+    if (!discards || orr_mates_confirm_clean(node, out)) {
         answer.body = orr_bytes(body->data, body->len);
         orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
     }
@@ -581,7 +581,7 @@ update_guards(OrrNode *node, OrrEffects *out)
     }
     if (stored->thrown_until != 0 && orr_node_leads(node) &&
         is_safe(node, stored->thrown_until)) {
-        (void)orr_mates_are_clean(node, out);
+        (void)orr_mates_confirm_clean(node, out);
     }
     if (stored->exported_groups != 0 && orr_node_leads(node) &&
         has_become_safe(node, stored->exported_until, out)) {
