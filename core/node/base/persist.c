@@ -409,6 +409,12 @@ orr_persist_missed(OrrPersist *persist, const OrrSlotSet *slots)
 }
 
 void
+orr_persist_sent_away(OrrPersist *persist, const OrrSlotSet *slots)
+{
+    set_slots(persist, TAG_SENT_AWAY, slots);
+}
+
+void
 orr_persist_former_cluster(OrrPersist *persist, const OrrId *cluster)
 {
     set(persist->state, TAG_FORMER_CLUSTER, cluster->bytes, ORR_ID_SIZE);

@@ -122,6 +122,9 @@ bool orr_persist_is_changing_data(const OrrPersist *persist);
 void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count);
 void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);
 void orr_persist_missed(OrrPersist *persist, const OrrSlotSet *slots);
+void orr_persist_sent_away(OrrPersist *persist, const OrrSlotSet *slots);
+/* Adds the stored slots to the set. */
+void orr_persist_read_sent_away(const OrrPersist *persist, OrrSlotSet *slots);
 void orr_persist_former_cluster(OrrPersist *persist, const OrrId *cluster);
 void orr_persist_doubts(OrrPersist *persist, uint8_t doubts);
 /* The incarnation that begins with its election: it refutes tombstones of earlier ones. */

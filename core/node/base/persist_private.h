@@ -45,6 +45,7 @@ enum {
     TAG_MISSED = 36,
     TAG_DOUBTS = 37,
     TAG_FORMER_CLUSTER = 38,
+    TAG_SENT_AWAY = 39,
     TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */

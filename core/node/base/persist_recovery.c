@@ -166,3 +166,14 @@ orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
     }
     return ORR_OK;
 }
+
+void
+orr_persist_read_sent_away(const OrrPersist *persist, OrrSlotSet *slots)
+{
+    OrrBytes facts = value_of(persist->state, TAG_SENT_AWAY).rest;
+    OrrFact fact;
+
+    while (orr_fact_next(&facts, &fact) == ORR_OK && fact.kind == ORR_FACT_SLOTS) {
+        orr_slot_set_add_range(slots, fact.slots.range);
+    }
+}

@@ -10,6 +10,7 @@
  *   FETCH    version: the sender's stamp
  */
 #include "node/cluster/apply.h"
+#include "node/cluster/new_disk.h"
 #include "node/epoch_vote/kind.h"
 
 /* Bytes that a change sends to members that do not vote; the others fetch the plan. */
@@ -107,7 +108,8 @@ on_prepare(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects
 {
     OrrChange *self = &orr_vote_state(node)->change;
     OrrMove answer = {.number = move->number,
-                      .verdict = move->number > self->promised,
+                      .verdict =
+                          move->number > self->promised && !orr_new_disk_may_lack_plan(node),
                       .epoch = orr_rebalance_map(node)};
 
     if (answer.verdict != 0) {

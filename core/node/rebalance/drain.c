@@ -26,6 +26,31 @@ orr_node_takes_slots(const OrrMember *member)
            orr_member_is_primary(member) && is_well(member);
 }
 
+static bool
+is_leaving(const OrrNode *node, const OrrShard *shard)
+{
+    const OrrKeptPlan *plan = node->rebalance->plan;
+
+    return orr_rebalance_is_active(plan->state) && orr_kept_plan_has_drained(plan, &shard->id);
+}
+
+/* A shard that a plan drains gets slots only if no other one can take them. */
+static bool
+has_staying_taker(const OrrNode *node, const OrrShard *from)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->shard != from && orr_node_takes_slots(member) &&
+            !is_leaving(node, member->shard)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Lists the drained shard, and the healthy ones with at most `most` slots. Returns the share of
  * each healthy one among them, rounded down. */
 static uint32_t
@@ -33,6 +58,7 @@ list_shards(const OrrNode *node, const OrrSlotMap *map, const OrrShard *from, ui
             GArray *shards)
 {
     const OrrMembers *members = node->context.members;
+    bool skips_leavers = has_staying_taker(node, from);
     uint32_t slots = 0;
 
     g_array_set_size(shards, 0);
@@ -45,8 +71,8 @@ list_shards(const OrrNode *node, const OrrSlotMap *map, const OrrShard *from, ui
                               .room_bytes = ORR_PLAN_ANY_ROOM,
                               .state = shard == from ? ORR_PLAN_DRAINING : ORR_PLAN_NORMAL};
 
-        if (shard == from ||
-            (primary != NULL && orr_node_takes_slots(primary) && owned <= most)) {
+        if (shard == from || (primary != NULL && orr_node_takes_slots(primary) &&
+                              owned <= most && !(skips_leavers && is_leaving(node, shard)))) {
             g_array_append_val(shards, entry);
             slots += owned;
         }
@@ -61,7 +87,7 @@ follow_plan(const OrrNode *node, const OrrShard *from, GArray *claims)
 {
     const OrrKeptPlan *plan = node->rebalance->plan;
 
-    for (guint i = 0; i < plan->moves->len; i++) {
+    for (guint i = 0; i < plan->moves->len && plan->state != ORR_REBALANCE_ABORTING; i++) {
         const OrrKeptMove *move = orr_kept_move(plan, i);
         const OrrMember *target = orr_move_primary(node, orr_kept_shard(plan, move->to));
         uint32_t cursor = move->range.first;
@@ -388,6 +414,8 @@ leave_to_plan(OrrNode *node, OrrEffects *out)
     }
     if (orr_node_leads(node) && !orr_rebalance_is_active(node->rebalance->plan->state)) {
         *sent_away = (OrrSlotSet){0};
+        orr_persist_sent_away(node->persist, sent_away);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
 

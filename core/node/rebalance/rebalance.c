@@ -36,6 +36,7 @@ void
 orr_node_rebalance_restore(OrrNode *node)
 {
     (void)orr_load_take_hours(node, orr_persist_get_plan(node->persist, ORR_PLAN_VALUE_HOURS));
+    orr_persist_read_sent_away(node->persist, &node->rebalance->sent_away);
 }
 
 void
@@ -45,6 +46,7 @@ orr_node_rebalance_reset(OrrNode *node, OrrEffects *out)
     for (OrrPlanValue which = 0; which < ORR_PLAN_VALUES; which++) {
         orr_persist_plan(node->persist, which, ORR_BYTES_EMPTY); /* restore() follows */
     }
+    orr_persist_sent_away(node->persist, &(OrrSlotSet){0});
     orr_node_rebalance_free(node);
     orr_node_rebalance_begin(node);
 }
@@ -62,7 +64,8 @@ note_sent_away(OrrNode *node, const OrrKeptPlan *plan, uint64_t version_before)
     OrrSlotSet *sent_away = &node->rebalance->sent_away;
 
     /* An ended plan names no moves. If this node has missed it, it may have moved any slot. */
-    if (plan->version != version_before && plan->slots_done > 0) {
+    if (plan->version > version_before + 1 ||
+        (plan->version != version_before && plan->slots_done > 0)) {
         for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
             orr_slot_set_put(sent_away, slot, true);
         }
@@ -96,6 +99,9 @@ orr_plan_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     }
     if (orr_node_may_lose_data(node)) {
         note_sent_away(node, plan, is_news ? old->version : plan->version);
+    }
+    if (orr_node_may_lose_data(node) && is_news) {
+        orr_persist_sent_away(node->persist, &self->sent_away);
     }
     self->progress.report_at = node->now.mono_ns;
     orr_kept_plan_encode(plan, self->encoded);
