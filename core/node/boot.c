@@ -271,6 +271,9 @@ go_on_loading(OrrNode *node, size_t budget, OrrEffects *out)
         orr_node_trace(node, ORR_TRACE_NOTE, NULL,
                        "has a new `voters`: waits until all members have answered", out);
     }
+    if (node->role.renewing_until != 0) { /* The wait for the first lease begins only now. */
+        node->role.renewing_until += node->now.mono_ns - node->context.boot_ns;
+    }
     node->context.boot_ns = node->now.mono_ns;
     orr_node_begin_life(node, out);
     return ORR_OK;
@@ -387,6 +390,7 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     node->context.host_ahead_ms = saved.host_ahead_ms;
     node->context.wall_ahead_ms = saved.host_ahead_ms;
     make_machines(node, &saved);
+    node->saved.epoch.saved = node->context.current_epoch; /* Views show it during the load. */
     if (node->boot.fault != NULL) {
         return refuse_boot(node, node->boot.fault, out);
     }

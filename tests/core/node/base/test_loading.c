@@ -10,9 +10,8 @@
 static const OrrEvent TIME = {.type = ORR_EVENT_TIME};
 
 static Box *
-box_with_data(void)
+box_with_data_and(OrrSettings settings)
 {
-    OrrSettings settings = orr_settings_default();
     Box *box;
 
     settings.node_timeout_ns = ORR_NS_PER_S;
@@ -29,6 +28,12 @@ box_with_data(void)
     box_kill(box, 0);
     box->boots_in_steps = true;
     return box;
+}
+
+static Box *
+box_with_data(void)
+{
+    return box_with_data_and(orr_settings_default());
 }
 
 static bool
@@ -242,6 +247,31 @@ test_connections_are_set_up_while_loading(void)
     box_free(box);
 }
 
+/* However long the load takes, the first requests wait for the first lease. */
+static void
+test_a_long_load_is_not_taken_for_an_outage(void)
+{
+    OrrSettings settings = orr_settings_default();
+
+    settings.coordination = ORR_COORDINATION_RAFT;
+    Box *box = box_with_data_and(settings);
+    uint64_t epoch;
+
+    box_boot(box, 0);
+    epoch = box_view(box, 0).current_epoch;
+    box->now_ns += 3 * ORR_NS_PER_S;
+    while (box_view(box, 0).reading_files) {
+        (void)box_event(box, 0, &TIME);
+    }
+    T_EQ(epoch, box_view(box, 0).current_epoch);
+    for (int i = 0; i < 200; i++) {
+        T_FALSE(says(box, "EXISTS k1", "CLUSTERDOWN"));
+        box_run(box, ORR_NS_PER_MS);
+    }
+    T_TRUE(says(box, "EXISTS k1", ":1"));
+    box_free(box);
+}
+
 static char *
 run_id_of(Box *box)
 {
@@ -282,6 +312,7 @@ static const Test TESTS[] = {
     TEST(test_keys_without_their_state_are_refused),
     TEST(test_node_that_never_started_is_freed),
     TEST(test_clients_are_told),
+    TEST(test_a_long_load_is_not_taken_for_an_outage),
     TEST(test_it_may_be_given_up),
     TEST(test_damage_is_found_late),
     TEST(test_compression_needs_a_codec),
