@@ -376,6 +376,7 @@ orr_group_advance_founding(OrrGroup *self)
     }
     if (raft.log_id != founding->log_id) {
         founding->log_id = raft.log_id;
+        founding->joined_ns = self->now.mono_ns;
         forget_answers(self);
     }
     if (self->now.mono_ns >= founding->ask_ns) {

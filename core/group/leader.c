@@ -163,8 +163,10 @@ orr_group_compare_logs(OrrGroup *self, const OrrMember *peer, const OrrPulse *pu
         return;
     }
     orr_group_on_log_heard(self);
-    if (is_other_log && raft.last_index == 0) {
-        orr_raft_leave_log(self->raft); /* A late frame has drawn it into a dead log. */
+    /* A log that has sent no entry for so long is dead, and a late frame has drawn it in. */
+    if (is_other_log && raft.last_index == 0 &&
+        !orr_group_is_recent(self, self->founding.joined_ns)) {
+        orr_raft_leave_log(self->raft);
         return;
     }
     if (is_other_log) {

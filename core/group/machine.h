@@ -116,6 +116,7 @@ typedef struct GroupFounding {
     uint64_t nonce;
     uint64_t log_id; /* of this member when it drew the nonce */
     size_t cursor;
+    OrrTime joined_ns; /* `log_id` changed at this time. */
     OrrTime ask_ns;
     OrrTime listen_ns;    /* the member founds nothing before this time */
     OrrTime log_heard_ns; /* when a member last reported a log */

@@ -61,7 +61,7 @@ orr_group_on_rival(OrrGroup *self, const OrrId *sender, OrrBytes content)
     uint64_t own_log_id = orr_raft_status(self->raft).log_id;
     uint64_t own_token = last_token(self);
 
-    if (reader.failed || !orr_group_is_living(self, sender) || own_log_id == 0 ||
+    if (reader.failed || !orr_group_is_living(self, sender) || own_token == 0 ||
         log_id == own_log_id ||
         (token != own_token ? token < own_token : log_id < own_log_id)) {
         return;

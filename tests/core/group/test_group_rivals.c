@@ -282,6 +282,40 @@ test_a_late_frame_of_a_wiped_founder_is_survived(void)
     }
 }
 
+/* The group is founded anew, and a member of the dead log appears before the first leader has
+ * taken office. In every second run a founder is down just then. */
+static void
+test_a_dead_log_does_not_end_a_founding(void)
+{
+    for (int run = 0; run < 20; run++) {
+        Rig *rig = formed(4, 3);
+
+        rig->expects_two_leaders = true;
+        rig->members[D].side = 1;
+        for (int i = A; i <= C; i++) {
+            rig_wipe(rig, i);
+            rig->members[i].disk_ns = 20 * MS;
+            g_string_truncate(rig->members[i].traces, 0);
+        }
+        declare_seeds_new(rig);
+        rig_run(rig, 5 * S);
+        rig_start_all(rig);
+        int founder = await_founder(rig);
+
+        T_REQUIRE(founder != NOBODY);
+        rig_run(rig, run * 10 * MS);
+        if (run % 2 != 0) {
+            rig_kill(rig, (founder + 1) % 3);
+        }
+        rig->members[D].side = 0;
+        rig_run(rig, 4 * S);
+        rig_start_all(rig);
+
+        T_TRUE(rig_await_agreement(rig, 120 * S));
+        T_EQ(rig_free(rig), 0);
+    }
+}
+
 /* The seeds d, e and f stop before they get the log, and later have only each other as seeds.
  */
 static void
@@ -345,6 +379,7 @@ static const Test tests[] = {
     TEST(test_a_restarted_member_gives_way),
     TEST(test_restarted_members_keep_the_greater_token),
     TEST(test_an_old_voter_joins_the_new_group),
+    TEST(test_a_dead_log_does_not_end_a_founding),
     TEST(test_late_frames_draw_nobody_back_into_a_dropped_log),
     TEST(test_a_late_frame_of_a_wiped_founder_is_survived),
     TEST(test_the_founding_uses_up_the_first_start_of_all_seeds),
