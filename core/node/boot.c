@@ -4,6 +4,7 @@
 #include "membership/members.h"
 #include "node/base/coordinator.h"
 #include "node/cluster/apply.h"
+#include "node/cluster/left_slots.h"
 #include "node/cluster/other_settings.h"
 #include "node/data/doubts.h"
 #include "node/internal.h"

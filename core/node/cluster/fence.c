@@ -6,6 +6,7 @@
 #include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/cluster/left_slots.h"
 #include "node/cluster/new_disk.h"
 #include "node/cluster/other_settings.h"
 #include "node/data/copies.h"

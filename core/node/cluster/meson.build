@@ -6,6 +6,7 @@ core_sources += files(
   'fence.c',
   'handover.c',
   'leave.c',
+  'left_slots.c',
   'lost_config.c',
   'meet.c',
   'new_disk.c',

@@ -29,15 +29,15 @@ orr_new_disk_on_pulse(OrrNode *node, const OrrMember *peer, const OrrPulse *puls
 
 /* A dead process grants no lease, so it supports no other majority. */
 static bool
-is_unheard(const OrrNode *node, const OrrMember *member, bool needs_dead)
+is_unheard(const OrrNode *node, const OrrMember *member)
 {
     return member != orr_node_self(node) &&
            orr_members_is_voter(node->context.members, member) &&
-           member->probe.known_map_at == 0 && (needs_dead || member->probe.refused_since == 0);
+           member->probe.known_map_at == 0 && member->probe.refused_since == 0;
 }
 
 static bool
-has_heard_enough(const OrrNode *node, bool needs_dead)
+has_heard_enough(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
     uint32_t others =
@@ -45,7 +45,7 @@ has_heard_enough(const OrrNode *node, bool needs_dead)
     uint32_t unheard = 0;
 
     for (size_t i = 0; i < members->count; i++) {
-        unheard += is_unheard(node, members->list[i], needs_dead);
+        unheard += is_unheard(node, members->list[i]);
     }
     return unheard == 0 || 2 * unheard < others;
 }
@@ -56,8 +56,7 @@ orr_new_disk_may_lack_plan(const OrrNode *node)
     const OrrContext *context = &node->context;
 
     return context->is_recovering || context->restore_stage == ORR_RESTORE_ASKS_MAP ||
-           (context->may_be_wiped && (!has_heard_enough(node, true) ||
-                                      node->now.mono_ns < node->rebalance->behind_until));
+           (context->may_lack_grants && node->now.mono_ns < node->rebalance->behind_until);
 }
 
 /* A restored node has a stricter rule. */
@@ -72,7 +71,7 @@ has_recovered(const OrrNode *node)
 {
     return !orr_node_misses_members(node) &&
            (orr_node_is_alone(node) || (orr_detector_synced(node->detector) &&
-                                        !node->slots.changed && has_heard_enough(node, false)));
+                                        !node->slots.changed && has_heard_enough(node)));
 }
 
 void
@@ -93,7 +92,7 @@ orr_new_disk_awaited(const OrrNode *node)
         return NULL;
     }
     for (size_t i = 0; i < members->count; i++) {
-        if (is_unheard(node, members->list[i], false)) {
+        if (is_unheard(node, members->list[i])) {
             return members->list[i];
         }
     }

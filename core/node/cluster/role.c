@@ -9,6 +9,7 @@
 #include "membership/staleness.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/cluster/left_slots.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 

@@ -2,6 +2,7 @@
 #include "data/lineage.h"
 #include "data/replication_node.h"
 #include "node/base/coordinator.h"
+#include "node/cluster/left_slots.h"
 #include "node/cluster/other_settings.h"
 #include "node/internal.h"
 #include "slotmap/history.h"
@@ -61,85 +62,6 @@ orr_node_is_foreign(const OrrNode *node, uint16_t slot)
     return !orr_id_is_none(&owner) && !orr_id_equal(&owner, &orr_node_self(node)->shard->id) &&
            !is_moving(node, slot) &&
            (node->transit.of_slot(node, slot) & ORR_TRANSIT_CALLED_OFF) == 0;
-}
-
-static void
-store_left_slots(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrEffects *out)
-{
-    OrrNode *node = owner;
-
-    (void)argument;
-    if (status == ORR_OK) {
-        orr_persist_missed(node->persist, &node->strays.missed);
-        (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
-    }
-}
-
-/* The stored mark stays until the disk has the deletes of the old keys. */
-static void
-clear_left_slots(OrrNode *node)
-{
-    if (node->strays.missed.count == 0) {
-        return;
-    }
-    node->strays.missed = (OrrSlotSet){0};
-    orr_node_flush_data(node, node->out);
-    (void)orr_node_sync_data(node, node->out);
-    uint64_t op = MAX(node->data.log_file.op, node->data.log_file.sync_op);
-
-    if (op != 0) {
-        (void)orr_gate_hold(node->gate, op, store_left_slots, node, 0);
-    } else {
-        store_left_slots(node, node->data.disk_failed ? ORR_REFUSED : ORR_OK, 0, node->now,
-                         node->out);
-    }
-}
-
-void
-orr_node_confirm_left_slots(OrrNode *node)
-{
-    if (node->context.in_sync_ns > node->strays.missed_at) {
-        clear_left_slots(node);
-    }
-}
-
-void
-orr_node_restore_left_slots(OrrNode *node, OrrBytes facts)
-{
-    OrrFact fact;
-
-    node->strays.missed = (OrrSlotSet){0};
-    node->strays.missed_at = node->now.mono_ns;
-    while (orr_fact_next(&facts, &fact) == ORR_OK && fact.kind == ORR_FACT_SLOTS) {
-        orr_slot_set_add_range(&node->strays.missed, fact.slots.range);
-    }
-}
-
-/* A replica that was away cannot tell whether another shard has had a slot in between, where
- * clients may have deleted its keys. That matters for a free slot, and for one that a cache has
- * got back. */
-static void
-note_left_slots(OrrNode *node, const OrrSlotsRecord *claim)
-{
-    const OrrId *own = &orr_node_self(node)->shard->id;
-    uint32_t cursor = claim->range.first;
-    OrrSlotsRecord part;
-
-    if (!node->era.kind->streams ||
-        ((orr_id_is_none(&claim->shard) || orr_id_equal(&claim->shard, own)) &&
-         node->now.mono_ns - node->context.in_sync_ns < 2 * orr_heartbeat_ns(&node->context))) {
-        return;
-    }
-    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
-           ORR_OK) {
-        if (orr_id_equal(&part.shard, own) &&
-            orr_claim_beats(claim, &part.shard, part.version)) {
-            orr_node_confirm_left_slots(node);
-            orr_slot_set_add_range(&node->strays.missed, part.range);
-            node->strays.missed_at = node->now.mono_ns;
-            orr_persist_missed(node->persist, &node->strays.missed);
-        }
-    }
 }
 
 static bool
@@ -280,7 +202,7 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
     }
     strays->taken = (OrrSlotSet){0};
     sync_drops(node, before, out);
-    clear_left_slots(node);
+    orr_node_clear_left_slots(node);
 }
 
 bool
@@ -426,7 +348,7 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
         return;
     }
     if (!orr_node_is_primary(node)) {
-        note_left_slots(node, claim);
+        orr_node_note_left_slots(node, claim);
         return;
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
@@ -645,7 +567,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
         note_gained_slots(node, claim);
         orr_node_note_unexplained_gain(node, claim);
         if (orr_node_may_lose_data(node)) {
-            note_left_slots(node, claim);
+            orr_node_note_left_slots(node, claim);
         }
     }
     node->transit.on_claim(node, claim, out);

@@ -36,6 +36,9 @@ typedef struct OrrStrays {
      * not stay even if the slots have no owner. */
     OrrSlotSet missed;
     OrrTime missed_at; /* of the last such news */
+    OrrSlotSet
+        cleared; /* These have left `missed`, but the log may still have their old keys. */
+    uint64_t cleared_by; /* This write of the log syncs their deletes. */
     /* An operator has assigned these slots anew while a shard was dead, and some shard has yet
      * to say that it has no keys of them (move_missed.c). */
     OrrSlotSet assigned;
@@ -52,9 +55,6 @@ typedef struct OrrStrays {
  * a node asked for the change, so slots that leave are no loss. */
 void orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted,
                             OrrEffects *out);
-/* Empties OrrStrays.missed if this replica has caught up since. */
-void orr_node_confirm_left_slots(OrrNode *node);
-void orr_node_restore_left_slots(OrrNode *node, OrrBytes facts);
 /* True if another shard owns the slot or was its last owner, and no move explains keys of it at
  * this node. */
 bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);

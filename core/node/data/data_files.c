@@ -4,6 +4,7 @@
 #include "data/log_node.h"
 #include "data/replication_node.h"
 #include "membership/tell.h"
+#include "node/cluster/left_slots.h"
 #include "node/internal.h"
 
 static OrrLogMeta
@@ -229,6 +230,7 @@ on_log_tried(void *owner, OrrStatus status, uint64_t generation, OrrNow now, Orr
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "can write its log again", out);
     node->data.disk_failed = false;
     node->data.log_file.restart_due = false; /* A snapshot of BGSAVE may have come first. */
+    orr_node_store_left_slots(node, out);
     end_restart(node, out);
 }
 

@@ -396,7 +396,7 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
 static void
 leave_to_plan(OrrNode *node, OrrEffects *out)
 {
-    OrrSlotSet *sent_away = &node->rebalance->sent_away;
+    const OrrSlotSet *sent_away = &node->rebalance->sent_away;
 
     if (node->drain.count > 0) {
         for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
@@ -412,10 +412,8 @@ leave_to_plan(OrrNode *node, OrrEffects *out)
         orr_persist_drained(node->persist, node->drain.ranges, node->drain.count);
         orr_persist_write(node->persist, node->now, out);
     }
-    if (orr_node_leads(node) && !orr_rebalance_is_active(node->rebalance->plan->state)) {
-        *sent_away = (OrrSlotSet){0};
-        orr_persist_sent_away(node->persist, sent_away);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    if (orr_node_leads(node)) {
+        orr_plan_forget_ended(node, out);
     }
 }
 

@@ -82,6 +82,22 @@ note_sent_away(OrrNode *node, const OrrKeptPlan *plan, uint64_t version_before)
 }
 
 void
+orr_plan_forget_ended(OrrNode *node, OrrEffects *out)
+{
+    OrrRebalance *self = node->rebalance;
+    uint32_t count = self->sent_away.count;
+
+    self->sent_away = (OrrSlotSet){0};
+    if (orr_rebalance_is_active(self->plan->state)) {
+        note_sent_away(node, self->plan, self->plan->version);
+    }
+    if (self->sent_away.count != count) {
+        orr_persist_sent_away(node->persist, &self->sent_away);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
+void
 orr_plan_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
     OrrRebalance *self = node->rebalance;

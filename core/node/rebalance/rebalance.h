@@ -23,6 +23,8 @@ orr_message_is_of_plan(OrrMessageType type)
 
 void orr_node_on_plan(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                       OrrEffects *out);
+/* Leaves in OrrRebalance.sent_away only the slots of the active plan. */
+void orr_plan_forget_ended(OrrNode *node, OrrEffects *out);
 /* For OrrMapWorkers. The caller commits the plan to disk. */
 void orr_plan_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 void orr_node_on_measured(OrrNode *node, const OrrEvent *event);
