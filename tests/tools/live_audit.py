@@ -16,6 +16,7 @@ import time
 
 from rigs.audit_rig import ORRERY, WORK, Cluster, need, need_redis, orrery, report
 from rigs.checks import check, finish
+from rigs.live_nodes import spawn
 from rigs.resp import Connection, Refused, encode
 
 EXPIRY_MS = 4102444800123
@@ -185,7 +186,51 @@ def open_slot(cluster):
         check(audit(cluster, *words)["code"] == 0, f"{words}: other keys are compared as before")
 
 
+def change_to_lww():
+    """The shard changes to lww during the audit, and a member takes a write behind a cut."""
+    cluster = Cluster("orreryd", [2], "--node-timeout", "60s")
+    primary, other = cluster.servers
+    primary.ask("MSET", *(word for n in range(1000) for word in (f"{{b}}{n}", n)))
+    primary.ask("SET", "x", "old")
+    need(lambda: other.ask("GET", "x") == b"old", "the replica has the keys")
+    process = spawn([ORRERY, "audit", str(cluster), "--repair", "--keys-per-second", "300", "--timeout", "30s"], stdout=subprocess.PIPE)
+    need(lambda: other.says("cmdstat_audit|sums", "INFO", "commandstats"), "the audit begins")
+    process.send_signal(signal.SIGSTOP)
+    for member in cluster.servers:
+        member.ask("CONFIG", "SET", "active-replica", "yes")
+    need(lambda: all(member.says("lww_active:1", "INFO", "lww") for member in cluster.servers), "the shard changes")
+    need(lambda: other.ask("SET", "{b}0", 1) == b"OK" and primary.ask("GET", "{b}0") == b"1", "both members take writes")
+    other.cut_off([primary])
+    check(other.ask("SET", "x", "new") == b"OK", "a write behind the cut")
+    process.send_signal(signal.SIGCONT)
+    said = process.communicate(timeout=100)[0]
+    other.cut_off([])
+    need(lambda: primary.ask("GET", "x") == other.ask("GET", "x"), "the members agree")
+    check(primary.ask("GET", "x") == b"new" and b"changed to lww" in said, "no repair replaces that write", said)
+
+
+def hash_beside_an_absent_member():
+    """A hash that is about to expire differs only in its type. An absent member has a later string."""
+    cluster = Cluster("orreryd", [4], *LWW)
+    first, second, holder, absent_one = members = cluster.servers
+    need(lambda: all(member.says("lww_peers:3", "INFO", "lww") and member.says("'complete', 1", "AUDIT", "STATE") for member in members), "all take writes")
+    holder.cut_off([first, second, absent_one])
+    absent_one.cut_off(members[:3])
+    holder.ask("HSET", "h", "lease", 1)
+    holder.ask("HPEXPIRE", "h", 3000, "FIELDS", 1, "lease")
+    need(lambda: holder.ask("HPTTL", "h", "FIELDS", 1, "lease")[0] < 2900, "the clocks go on")
+    absent_one.ask("SET", "h", "Ann")
+    absent_one.process.kill()
+    absent_one.process.wait()
+    orrery("audit", cluster, "--repair", "--timeout", "1s")
+    open(absent_one.filter, "wb").close()
+    holder.cut_off([])
+    absent_one.start()
+    need(lambda: all(member.ask("GET", "h") == b"Ann" for member in members), "the repair has not deleted the string")
+
+
 def test_async():
+    change_to_lww()
     cluster = Cluster("orreryd", [3, 2])
     equal(cluster, fill(cluster), "digests")
     versions = copies(audit(cluster, "user:{b}"), "user:{b}", "value", what="version")
@@ -299,6 +344,7 @@ def test_lww():
     history(cluster, members[0], "asked")
     across_cut(cluster)
     beside_eviction()
+    hash_beside_an_absent_member()
 
 
 def test_redis():

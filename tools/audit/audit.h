@@ -99,6 +99,8 @@ bool sim_audit_goes_on(const SimAuditShard *shard);
 /* Waits until all members have the writes that were made before the call. A replica that does
  * not get them within the time-out is given up. */
 void sim_audit_settle(SimAuditShard *shard);
+/* If it returns true, it has given up the primary. */
+bool sim_audit_has_changed_to_lww(SimAuditShard *shard);
 
 /* search.c: each passes keys to sim_audit_suspect() */
 

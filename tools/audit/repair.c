@@ -272,6 +272,14 @@ merge(const Repair *self)
     }
 }
 
+/* A hash and a missing key have no version, so their types alone are no sign of damage. */
+static bool
+differs_only_in_type(const SimSuspect *suspect)
+{
+    return suspect->parts->len == 1 &&
+           sim_part_kind(suspect->parts->pdata[0]) == SIM_AUDIT_PART_TYPE;
+}
+
 /* Different values with the same version are damage, which a merge might spread. */
 static void
 repair_lww(const Repair *self)
@@ -281,7 +289,8 @@ repair_lww(const Repair *self)
 
     if (!self->shard->dialect.audit) {
         fail(self, "an lww shard is repaired by versions; leave out --by-values");
-    } else if (count_against(self->suspect, find_copy(self->suspect, NULL), true, &all) != 0) {
+    } else if (count_against(self->suspect, find_copy(self->suspect, NULL), true, &all) != 0 ||
+               differs_only_in_type(self->suspect)) {
         merge(self);
     } else if (majority != NULL) {
         rewrite(self, majority);
@@ -300,7 +309,9 @@ sim_audit_repair(SimAuditShard *shard, SimSuspect *suspect)
     const SimAuditValue *source = find_copy(suspect, chosen ? from : shard->primary);
     const SimAuditValue *majority = find_majority(suspect);
 
-    if (shard->lww && !chosen) {
+    if (sim_audit_has_changed_to_lww(shard)) {
+        fail(&self, "the primary's copy may no longer be the latest");
+    } else if (shard->lww && !chosen) {
         repair_lww(&self);
     } else if (source == NULL) {
         fail(&self, "the node whose copy counts does not answer");

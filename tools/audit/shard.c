@@ -145,6 +145,18 @@ on_late(SimAuditShard *self, SimServer *member, const char *why)
     }
 }
 
+bool
+sim_audit_has_changed_to_lww(SimAuditShard *shard)
+{
+    if (shard->lww || sim_answer_info_number(sim_servers_call(shard->audit->walk->servers,
+                                                              shard->primary, "INFO lww"),
+                                             "lww_active") == 0) {
+        return false;
+    }
+    sim_server_give_up(shard->primary, "its shard has changed to lww; run again");
+    return true;
+}
+
 void
 sim_audit_settle(SimAuditShard *shard)
 {
@@ -152,6 +164,9 @@ sim_audit_settle(SimAuditShard *shard)
     gint64 patience_us =
         shard->apart ? APART_WAIT_US : shard->audit->walk->access->timeout_ns / ORR_NS_PER_US;
 
+    if (sim_audit_has_changed_to_lww(shard)) {
+        return;
+    }
     if (!shard->lww) {
         const char *info = ask_info(shard, shard->primary);
 
