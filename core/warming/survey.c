@@ -124,6 +124,7 @@ orr_warm_ask_info(OrrWarm *self, WarmNode *node)
 
     orr_warm_put(self, WARM_INFO_COMMAND " commandstats", NULL);
     orr_warm_put(self, "CONFIG GET hash-slot-by", NULL);
+    orr_warm_put(self, "CLUSTER INFO", NULL);
     orr_warm_send(self, node, WARM_INFO, begin);
 }
 
@@ -219,8 +220,13 @@ orr_warm_on_info(OrrWarm *self, WarmNode *node, OrrBytes *answers)
 }
 
 void
-orr_warm_on_settings(OrrWarm *self, const WarmNode *node, OrrBytes answer)
+orr_warm_on_settings(OrrWarm *self, WarmNode *node, OrrBytes answer)
 {
+    /* A primary behind a cut does not know that it was replaced. */
+    if (self->surveys && orr_warm_after(answer, "cluster_state:fail").data != NULL) {
+        node->life = 0;
+        orr_warm_on_trouble(self, node, orr_bytes_of_string("its cluster is down"));
+    }
     if (orr_warm_after(answer, "\r\nfield\r\n").data != NULL) {
         orr_warm_stop(self, node,
                       "with `hash-slot-by: field` a key is on several nodes, and none can "

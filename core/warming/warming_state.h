@@ -230,7 +230,7 @@ void orr_warm_on_map(OrrWarm *self, WarmNode *node, OrrBytes answers);
 /* Takes the answer to INFO from the beginning of `*answers`. */
 void orr_warm_on_info(OrrWarm *self, WarmNode *node, OrrBytes *answers);
 void orr_warm_on_lww(OrrWarm *self, const WarmNode *node);
-void orr_warm_on_settings(OrrWarm *self, const WarmNode *node, OrrBytes answer);
+void orr_warm_on_settings(OrrWarm *self, WarmNode *node, OrrBytes answer);
 
 /* rounds.c */
 

@@ -223,6 +223,35 @@ def source_is_flushed(node):
     source = Cluster("orreryd", [1]).servers[0]
     source_is_lost(node, source, lambda: source.ask("FLUSHALL"))
     resumes_after_a_dry_run(node, source)
+    source_is_flushed_between_runs(node, source)
+
+
+def source_is_flushed_between_runs(node, source):
+    process = paused(node, source)
+    process.kill()
+    process.wait()
+    node.ask("FLUSHALL")
+    source.ask("FLUSHALL")
+    path, wanted = table(100, "fresh")
+    warm(source, path)
+    check(warns(warm(node, source), "the source has restarted"), "a resumed run distrusts its list")
+    warm(node, source)
+    has(warm(node, source), "keys that the source has lost do not keep the command from ending", code=0)
+    same(read_all(node), wanted, "and the cache has the source")
+
+
+def list_is_short(node):
+    """A shard of the source is flushed during the listing, and the run is killed."""
+    source = Cluster("orreryd", [1, 1])
+    warm(source, table(3000, "short")[0])
+    node.ask("FLUSHALL")
+    process = begin(node, source, "--verify", "none", *SLOWLY, "--keys-per-second", 500)
+    need(lambda: any(server.says("cmdstat_scan", "INFO", "commandstats") for server in source.servers), "the listing begins")
+    min(source.servers, key=lambda server: server.says("cmdstat_scan", "INFO", "commandstats")).ask("FLUSHALL")
+    need(lambda: node.ask("DBSIZE") > 100, "the load begins")
+    process.kill()
+    process.wait()
+    has(warm(node, source, "--verify", "none"), "a resumed run knows that its list may be short", code=1, result="incomplete")
 
 
 def resumes_after_a_dry_run(node, source):
@@ -513,7 +542,39 @@ def spares_healthy_shards():
     has(after_flush(process, second), "without a move, a delete outlives the flush of another shard", code=0, reloaded=0)
 
 
+def resumes_after_the_flush_of_an_importer():
+    """The importer owns no slot, so only the tool's own survey covers it."""
+    owner, importer = Cluster("orreryd", [1, 1]).servers
+    words = ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 8192, 16383, "NODE", owner.ask("CLUSTER", "MYID")]
+    need(lambda: importer.ask(*words) == b"OK", "a drain begins")
+    need(lambda: all(len(node.ask("CLUSTER", "SLOTS")) == 1 for node in (owner, importer)), "and ends")
+    need(lambda: importer.ask("CLUSTER", "SETSLOT", slot_of("b"), "IMPORTING", owner.ask("CLUSTER", "MYID")) == b"OK", "a slot opens")
+    need(lambda: owner.ask("CLUSTER", "SETSLOT", slot_of("b"), "MIGRATING", importer.ask("CLUSTER", "MYID")) == b"OK", "at both ends")
+    path = save("".join(f"{{{'b' if n < 300 else 'a'}}}{n},1\n" for n in range(2500)), "importer")
+    interrupted(owner, path)
+    importer.ask("FLUSHALL")
+    warm(owner, path, "--verify", "none")
+    check(importer.ask("DBSIZE") == 300, "a resumed run loads the keys of a flushed importer again")
+
+
+def notices_a_replaced_primary():
+    """The tool still reaches the old primary, which has the map's turn and does not know of the failover."""
+    cluster = Cluster("orreryd", [2, 1, 1], "--node-timeout", "3s")
+    (old, new), (named,), (last,) = cluster.shards
+    path = save("".join(f"{{{'b' if n < 10 else 'a'}}}{n},1\n" for n in range(2500)), "replaced")
+    old.cut_off(cluster.servers[1:])
+    process = begin(named, path, "--verify", "none", *SLOWLY, "--keys-per-second", 1000)
+    need(lambda: last.ask("DBSIZE") > 200, "the load begins")
+    process.send_signal(signal.SIGSTOP)
+    need(lambda: new.says("role:master", "INFO") and named.says(str(new.port), "GET", "b"), "the replica takes over")
+    process.send_signal(signal.SIGCONT)
+    has(outcome(process), "a run outlives a failover behind a cut", code=0)
+    check(new.ask("DBSIZE") == 10, "and the new primary has the keys")
+
+
 def on_orreryd():
+    resumes_after_the_flush_of_an_importer()
+    notices_a_replaced_primary()
     follows_keys_to_another_primary()
     spares_healthy_shards()
     cluster = Cluster("orreryd", [2, 2])
@@ -577,7 +638,7 @@ def on_valkey():
 def on_files():
     node = Cluster("orreryd", [1]).servers[0]
     for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source,
-                 empty_source, source_is_flushed, counts_a_refusal_once, compares_unanswered_writes,
+                 empty_source, source_is_flushed, list_is_short, counts_a_refusal_once, compares_unanswered_writes,
                  outlives_a_flush, notices_mass_deletes, notices_a_flush_while_it_compares, from_spread_hash, races, refusals):
         part(node)
     finds_its_journal_after_a_join()

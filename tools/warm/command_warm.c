@@ -294,6 +294,7 @@ list_source(Run *self, uint64_t request)
     }
     if (head->origin != stamp) { /* The interrupted run may have passed keys that were lost. */
         head->position = 0;
+        warm->source_has_shrunk = true; /* Its list may lack them, too. */
     }
     return true;
 }
@@ -358,6 +359,10 @@ judge_losses(Run *self)
 {
     SimWarm *warm = &self->warm;
     uint64_t missing = warm->status->counts.missing;
+    /* After a whole pass that found nothing to write, another one would not help. */
+    bool has_written = warm->resumed + warm->by_values + warm->status->counts.loaded +
+                           warm->status->counts.reloaded + warm->status->counts.unsure >
+                       0;
 
     if (self->source_has_lost_keys) {
         g_ptr_array_add(warm->notes,
@@ -370,7 +375,8 @@ judge_losses(Run *self)
                         g_strdup("a primary was flushed, has failed or has changed during the "
                                  "comparison, so loaded keys may be lost; run again"));
     }
-    if (missing > warm->compared / 2 || self->source_has_lost_keys || warm->is_shaken) {
+    if ((has_written && missing > warm->compared / 2) || self->source_has_lost_keys ||
+        warm->is_shaken) {
         self->result = "incomplete";
         warm->journal->head.position = 0;
         (void)sim_journal_save_head(warm->journal, &warm->error);
@@ -389,7 +395,7 @@ load(Run *self)
     SimWarm *warm = &self->warm;
     SimJournalHead *head = &warm->journal->head;
 
-    if (head->position != 0 && head->stamp != warm->status->stamp) {
+    if (head->position != 0 && head->stamp != warm->status->stamp + warm->survey.stamp) {
         g_ptr_array_add(warm->notes,
                         g_strdup("a primary was flushed, has failed or has changed since "
                                  "the interrupted run; began with the first entry"));

@@ -88,7 +88,7 @@ save_position(SimWarm *self)
     self->saved_us = g_get_monotonic_time();
     if (self->loads && self->error == NULL) {
         head->position = orr_warm_position(self->machine, self->position);
-        head->stamp = self->status->stamp;
+        head->stamp = self->status->stamp + self->survey.stamp;
         /* Entries that were left out or may be lost get another chance in a later run. */
         if (self->status->counts.no_room + self->status->counts.failed + self->unread > 0 ||
             (self->status->state == ORR_WARM_PASSED && self->status->shaken_slots > 0)) {

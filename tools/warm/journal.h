@@ -30,7 +30,7 @@ typedef struct SimJournalHead {
     uint64_t request;                  /* a digest of the options that select and order */
     uint64_t content;                  /* a digest of the file, or of the list of keys */
     uint64_t origin;                   /* sim_warm_source_stamp() before the keys were listed */
-    uint64_t stamp;                    /* OrrWarmStatus.stamp */
+    uint64_t stamp;                    /* the sum of those of OrrWarmStatus and SimWarmSurvey */
     uint64_t position;                 /* all entries before it are finished */
     uint64_t nodes[SIM_JOURNAL_NODES]; /* digests of ids; they tell the cluster from others */
 } SimJournalHead;
