@@ -1,5 +1,6 @@
 #include "node/cluster/left_slots.h"
 
+#include "data/log_node.h"
 #include "node/internal.h"
 
 static void
@@ -17,49 +18,80 @@ persist_mark(OrrNode *node)
 {
     OrrSlotSet mark = node->strays.missed;
 
-    add_all(&mark, &node->strays.cleared);
+    add_all(&mark, &node->strays.unsynced);
     orr_persist_missed(node->persist, &mark);
 }
 
-void
-orr_node_store_left_slots(OrrNode *node, OrrEffects *out)
-{
-    if (node->strays.cleared.count > 0) {
-        node->strays.cleared = (OrrSlotSet){0};
-        persist_mark(node);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
-    }
-}
-
+/* A log that has begun anew counts only with its snapshot. */
 static void
-on_deletes_synced(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+on_deletes_synced(void *owner, OrrStatus status, uint64_t round, OrrNow now, OrrEffects *out)
 {
     OrrNode *node = owner;
 
-    (void)now;
-    if (status == ORR_OK && op == node->strays.cleared_by && !node->data.disk_failed) {
-        orr_node_store_left_slots(node, out);
+    if (status == ORR_OK && round == node->strays.sync_round && !node->data.disk_failed &&
+        !node->data.log_file.restarting) {
+        node->strays.unsynced = (OrrSlotSet){0};
+        persist_mark(node);
+        (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
+    }
+}
+
+void
+orr_node_sync_left_slots(OrrNode *node, OrrEffects *out)
+{
+    if (node->strays.unsynced.count == 0) {
+        return;
+    }
+    orr_node_flush_data(node, out);
+    (void)orr_node_sync_data(node, out);
+    uint64_t op = MAX(node->data.log_file.op, node->data.log_file.sync_op);
+    uint64_t round = ++node->strays.sync_round;
+
+    if (op != 0) {
+        (void)orr_gate_hold(node->gate, op, on_deletes_synced, node, round);
+    } else {
+        on_deletes_synced(node, ORR_OK, round, node->now, out);
     }
 }
 
 void
 orr_node_clear_left_slots(OrrNode *node)
 {
-    OrrStrays *strays = &node->strays;
+    if (node->strays.missed.count > 0) {
+        add_all(&node->strays.unsynced, &node->strays.missed);
+        node->strays.missed = (OrrSlotSet){0};
+        orr_node_sync_left_slots(node, node->out);
+    }
+}
 
-    if (strays->missed.count == 0) {
+static bool
+has_unsynced_log(const OrrNode *node)
+{
+    return orr_log_dirty(node->data.log) || node->data.log_file.restarting ||
+           node->data.log_file.op != 0 || node->data.log_file.sync_op != 0;
+}
+
+void
+orr_node_mark_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
+{
+    bool has_marked = false;
+
+    if (!node->era.kind->streams || !has_unsynced_log(node)) {
         return;
     }
-    add_all(&strays->cleared, &strays->missed);
-    strays->missed = (OrrSlotSet){0};
-    orr_node_flush_data(node, node->out);
-    (void)orr_node_sync_data(node, node->out);
-    strays->cleared_by = MAX(node->data.log_file.op, node->data.log_file.sync_op);
-    if (strays->cleared_by != 0) {
-        (void)orr_gate_hold(node->gate, strays->cleared_by, on_deletes_synced, node,
-                            strays->cleared_by);
-    } else if (!node->data.disk_failed) {
-        orr_node_store_left_slots(node, node->out);
+    for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+        OrrSlotView before = orr_slotmap_get(node->context.slotmap, slot);
+
+        if (before.version != 0 && orr_claim_beats(claim, &before.shard, before.version) &&
+            orr_keyspace_count_slot(node->keyspace, slot) == 0 &&
+            !orr_node_is_in_transit(node, slot, NULL)) {
+            orr_slot_set_put(&node->strays.unsynced, slot, true);
+            has_marked = true;
+        }
+    }
+    if (has_marked) {
+        persist_mark(node);
+        orr_node_sync_left_slots(node, out);
     }
 }
 
@@ -76,7 +108,7 @@ orr_node_restore_left_slots(OrrNode *node, OrrBytes facts)
 {
     OrrFact fact;
 
-    node->strays.missed = node->strays.cleared = (OrrSlotSet){0};
+    node->strays.missed = node->strays.unsynced = (OrrSlotSet){0};
     node->strays.missed_at = node->now.mono_ns;
     while (orr_fact_next(&facts, &fact) == ORR_OK && fact.kind == ORR_FACT_SLOTS) {
         orr_slot_set_add_range(&node->strays.missed, fact.slots.range);
@@ -100,7 +132,10 @@ orr_node_note_left_slots(OrrNode *node, const OrrSlotsRecord *claim)
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
-        if (orr_id_equal(&part.shard, own) &&
+        /* After a power cut, CONFIG may know that a slot has left while STATE has no mark. */
+        bool returns = orr_id_equal(&claim->shard, own) && part.version != 0;
+
+        if ((returns || orr_id_equal(&part.shard, own)) &&
             orr_claim_beats(claim, &part.shard, part.version)) {
             orr_node_confirm_left_slots(node);
             orr_slot_set_add_range(&node->strays.missed, part.range);

@@ -574,6 +574,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     lose_slots(node, claim, wanted, out);
     if (is_cache_gain) {
         empty_gained_slots(node, claim, wanted, out);
+        orr_node_mark_gained_slots(node, claim, out);
     }
     if (is_own && (wanted || !is_cache_gain) &&
         assigns_anew(node, claim, !orr_node_may_lose_data(node))) {

@@ -36,9 +36,9 @@ typedef struct OrrStrays {
      * not stay even if the slots have no owner. */
     OrrSlotSet missed;
     OrrTime missed_at; /* of the last such news */
-    OrrSlotSet
-        cleared; /* These have left `missed`, but the log may still have their old keys. */
-    uint64_t cleared_by; /* This write of the log syncs their deletes. */
+    /* STATE counts these slots as missed until the disk has the deletes of their old keys. */
+    OrrSlotSet unsynced;
+    uint64_t sync_round; /* Only the last sync for them counts. */
     /* An operator has assigned these slots anew while a shard was dead, and some shard has yet
      * to say that it has no keys of them (move_missed.c). */
     OrrSlotSet assigned;

@@ -211,6 +211,7 @@ end_restart(OrrNode *node, OrrEffects *out)
         orr_node_promise_again(node, out);
         orr_node_unpark(node);
     }
+    orr_node_sync_left_slots(node, out);
 }
 
 static void
@@ -230,7 +231,6 @@ on_log_tried(void *owner, OrrStatus status, uint64_t generation, OrrNow now, Orr
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "can write its log again", out);
     node->data.disk_failed = false;
     node->data.log_file.restart_due = false; /* A snapshot of BGSAVE may have come first. */
-    orr_node_store_left_slots(node, out);
     end_restart(node, out);
 }
 
