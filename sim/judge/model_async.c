@@ -142,6 +142,7 @@ void
 sim_model_begin_term(ModelHost *host)
 {
     host->start_term = ++host->term;
+    host->start_term_ns = host->model->world->now_ns;
     if (orr_replication_kind(&host->host->config.settings)->may_lose_data) {
         mark_imported_keys(host);
     }
@@ -156,6 +157,36 @@ find_unexcused(const ModelSight *sight, const ModelWrite *kept)
     for (const ModelWrite *lost = sight->key->tip; lost != fork; lost = lost->parent) {
         if (sim_model_risk(lost) == MODEL_SAFE) {
             return lost;
+        }
+    }
+    return NULL;
+}
+
+/* True if the writer has been the primary of its shard without a break since the write, and no
+ * power cut has come too soon after it. */
+static bool
+has_stayed_with_writer(const SimModel *model, const ModelWrite *write)
+{
+    const ModelHost *writer = &model->hosts[write->host];
+
+    return !write->merges && !write->disk_failed && writer->start_term_ns < write->at_ns &&
+           writer->host->node != NULL && writer->host->view.role == ORR_ROLE_PRIMARY &&
+           writer->shard == write->shard;
+}
+
+/* A cache may lose a key. But it must not show a value that another shard has replaced or
+ * deleted. Returns such a write after the one at `index`. */
+static const ModelWrite *
+find_foreign_successor(const ModelSight *sight, guint index)
+{
+    const GPtrArray *writes = sight->key->writes;
+
+    for (guint i = index + 1; i < writes->len && sight->found->type != MODEL_NONE; i++) {
+        const ModelWrite *later = model_write_at(writes, i);
+
+        if (later->host != SIM_NONE && later->shard != sight->host->shard &&
+            has_stayed_with_writer(sight->host->model, later)) {
+            return later;
         }
     }
     return NULL;
@@ -299,7 +330,7 @@ explain(const ModelSight *sight)
         if (!sight->is_primary) {
             return; /* a replica may have any earlier result */
         }
-        lost = is_cache ? NULL : find_unexcused(sight, kept);
+        lost = is_cache ? find_foreign_successor(sight, i) : find_unexcused(sight, kept);
         if (lost != NULL) {
             unexcused = lost;
         } else if (best == NULL || common_ancestor(key->tip, kept)->depth > best_depth) {

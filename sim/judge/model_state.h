@@ -223,6 +223,7 @@ typedef struct ModelHost {
     uint32_t shard;      /* as of the last look; or SIM_NONE */
     uint32_t term;       /* rises when it starts, is elected, or its map of slots changes */
     uint32_t start_term; /* It last started or was elected in this term. */
+    OrrTime start_term_ns;
     uint64_t slots_digest;
     OrrTime joined_ns;    /* since then it is in this shard with this disk */
     bool has_copy;        /* it has had all data of its shard at some time since */
