@@ -223,7 +223,8 @@ void
 orr_warm_on_settings(OrrWarm *self, WarmNode *node, OrrBytes answer)
 {
     /* A primary behind a cut does not know that it was replaced. */
-    if (self->surveys && orr_warm_after(answer, "cluster_state:fail").data != NULL) {
+    if (self->surveys && node->has_worked &&
+        orr_warm_after(answer, "cluster_state:fail").data != NULL) {
         node->life = 0;
         orr_warm_on_trouble(self, node, orr_bytes_of_string("its cluster is down"));
     }

@@ -448,6 +448,7 @@ on_answered(OrrWarm *self, WarmNode *node)
         orr_warm_on_settings(self, node, answers);
         break;
     case WARM_WORK:
+        node->has_worked = true;
         orr_warm_round_end(self, node, answers);
         break;
     case WARM_IDLE:

@@ -88,6 +88,7 @@ typedef struct WarmNode {
     char *host;
     uint16_t port;
     bool owns_slots;
+    bool has_worked; /* It has answered a request about keys. */
     WarmQueue queue;
     WarmSlab *slab;        /* that the next job for its slots is cut from; or NULL */
     OrrTime rest_until_ns; /* after a failure */

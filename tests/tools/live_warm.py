@@ -223,21 +223,6 @@ def source_is_flushed(node):
     source = Cluster("orreryd", [1]).servers[0]
     source_is_lost(node, source, lambda: source.ask("FLUSHALL"))
     resumes_after_a_dry_run(node, source)
-    source_is_flushed_between_runs(node, source)
-
-
-def source_is_flushed_between_runs(node, source):
-    process = paused(node, source)
-    process.kill()
-    process.wait()
-    node.ask("FLUSHALL")
-    source.ask("FLUSHALL")
-    path, wanted = table(100, "fresh")
-    warm(source, path)
-    check(warns(warm(node, source), "the source has restarted"), "a resumed run distrusts its list")
-    warm(node, source)
-    has(warm(node, source), "keys that the source has lost do not keep the command from ending", code=0)
-    same(read_all(node), wanted, "and the cache has the source")
 
 
 def list_is_short(node):
@@ -572,7 +557,15 @@ def notices_a_replaced_primary():
     check(new.ask("DBSIZE") == 10, "and the new primary has the keys")
 
 
+def ignores_a_shard_that_it_does_not_need():
+    first, second, third = Cluster("orreryd", [1, 1, 1], "--node-timeout", "2s").servers
+    third.cut_off([first, second])
+    need(lambda: third.says("cluster_state:fail", "CLUSTER", "INFO") and first.ask("GET", "b") is None, "a primary is cut off")
+    has(warm(first, tagged(50)), "a run that has no key for it ends", code=0, loaded=50)
+
+
 def on_orreryd():
+    ignores_a_shard_that_it_does_not_need()
     resumes_after_the_flush_of_an_importer()
     notices_a_replaced_primary()
     follows_keys_to_another_primary()

@@ -48,6 +48,8 @@ if get_option('daemon')
   endforeach
   test('live_copy', find_program('live_copy.py'), args: [orrery_exe, orreryd_exe],
     suite: ['tools', 'servers'], timeout: 300)
+  test('live_hidden_losses', find_program('live_hidden_losses.py'), args: [orrery_exe, orreryd_exe],
+    suite: ['tools', 'servers'], timeout: 300)
   foreach part : ['databases', 'formats', 'vectors', 'limits', 'members']
     test('peers_tools_' + part, find_program('peers_tools.py'),
       args: [orrery_exe, orreryd_exe, part], suite: ['tools', 'servers'], timeout: 240)

@@ -103,6 +103,14 @@ take_stamps(SimServers *servers)
     return stamps;
 }
 
+/* A primary behind a cut does not know that it was replaced. */
+static bool
+is_down(SimServers *servers, SimServer *server)
+{
+    return strstr(sim_answer_string(sim_servers_call(servers, server, "CLUSTER INFO")),
+                  "cluster_state:fail") != NULL;
+}
+
 /* A node that has joined meanwhile has no stamp, so it counts as changed. */
 static uint64_t
 count_changed_primaries(SimServers *servers, const GArray *stamps)
@@ -118,7 +126,8 @@ count_changed_primaries(SimServers *servers, const GArray *stamps)
         SimServer *server = sim_server(servers, i);
 
         count += server->is_primary &&
-                 sim_copy_stamp(servers, server, true) != g_array_index(stamps, uint64_t, i);
+                 (sim_copy_stamp(servers, server, true) != g_array_index(stamps, uint64_t, i) ||
+                  is_down(servers, server));
     }
     return count;
 }
@@ -279,8 +288,14 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
                   !sim_options_has(options, "dry-run") &&
                   (census->keys->len == 0 || is_confirmed(options));
 
-    if (starts) {
+    if (starts) { /* The question and the wait for a window may take hours. */
         sim_walk_reconnect(walk);
+        sim_walk_pace(walk, 0);
+        sim_servers_renew(&walk->target);
+        copy.apart = apart = check_members(&copy);
+        starts = apart == NULL;
+    }
+    if (starts) {
         copy_and_count_losses(&copy, census);
         copy.apart = apart = check_members(&copy);
         copy.source_evicted = copy.gone > 0 && has_evicted(walk->servers);

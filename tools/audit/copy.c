@@ -342,6 +342,7 @@ sim_copy_stamp(SimServers *servers, SimServer *server, bool with_failovers)
                                         "\ncmdstat_cluster|flushslot:",
                                         "\ncmdstat_cluster|delslots:",
                                         "\ncmdstat_cluster|delslotsrange:",
+                                        "\norrery_writes_dropped:",
                                         "\nrole:",
                                         "\nmaster_replid:"};
     const char *info = sim_servers_call(servers, server, "INFO all")->text;

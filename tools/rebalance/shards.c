@@ -20,7 +20,7 @@ count_change(SimLiveShard *shard)
 {
     shard->changes++;
     shard->changed_us = shard->heard_us;
-    shard->evicted_total = UINT64_MAX;
+    shard->evicted_total = shard->ledger = UINT64_MAX;
 }
 
 void
@@ -29,12 +29,19 @@ sim_shards_compare_run(SimShards *self, uint32_t index, const SimAnswer *info)
     SimLiveShard *shard = &self->all[index];
     char *run_id = sim_answer_info(info, "run_id");
     const char *known = g_hash_table_lookup(self->run_ids, shard->id);
+    uint64_t ledger = sim_answer_info_number(info, "orrery_writes_dropped") +
+                      sim_answer_info_number(info, "orrery_ledger_incomplete_from");
 
     if (known != NULL && g_strcmp0(run_id, known) != 0) {
         g_ptr_array_add(self->notes,
                         g_strdup_printf("%s has restarted", sim_shards_name(self, index)));
         count_change(shard);
+    } else if (ledger > shard->ledger) { /* as a cache does whose slots were taken */
+        g_ptr_array_add(self->notes,
+                        g_strdup_printf("%s has dropped writes", sim_shards_name(self, index)));
+        count_change(shard);
     }
+    shard->ledger = ledger;
     g_hash_table_insert(self->run_ids, g_strdup(shard->id), run_id);
 }
 
@@ -278,6 +285,7 @@ sim_shards_new(SimSurvey *survey)
 
         g_strlcpy(shard->id, sim_plan_node(survey->nodes, i)->id, sizeof shard->id);
         shard->node = i;
+        shard->ledger = UINT64_MAX;
         shard->evicted_total = sim_plan_node(survey->nodes, i)->evicted_keys;
         shard->absent = sim_plan_node(survey->nodes, i)->failed;
         if (sim_plan_node(survey->nodes, i)->run_id[0] != '\0') {

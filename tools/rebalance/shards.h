@@ -28,6 +28,7 @@ typedef struct SimLiveShard {
     uint64_t evicted_keys; /* since the survey */
     /* private */
     uint64_t evicted_total; /* UINT64_MAX: not known */
+    uint64_t ledger;        /* grows when an orreryd drops writes; UINT64_MAX: not known */
     bool info_due;
     bool map_due;
 } SimLiveShard;

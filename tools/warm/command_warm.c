@@ -359,10 +359,6 @@ judge_losses(Run *self)
 {
     SimWarm *warm = &self->warm;
     uint64_t missing = warm->status->counts.missing;
-    /* After a whole pass that found nothing to write, another one would not help. */
-    bool has_written = warm->resumed + warm->by_values + warm->status->counts.loaded +
-                           warm->status->counts.reloaded + warm->status->counts.unsure >
-                       0;
 
     if (self->source_has_lost_keys) {
         g_ptr_array_add(warm->notes,
@@ -375,8 +371,7 @@ judge_losses(Run *self)
                         g_strdup("a primary was flushed, has failed or has changed during the "
                                  "comparison, so loaded keys may be lost; run again"));
     }
-    if ((has_written && missing > warm->compared / 2) || self->source_has_lost_keys ||
-        warm->is_shaken) {
+    if (missing > warm->compared / 2 || self->source_has_lost_keys || warm->is_shaken) {
         self->result = "incomplete";
         warm->journal->head.position = 0;
         (void)sim_journal_save_head(warm->journal, &warm->error);
