@@ -219,6 +219,8 @@ bool orr_route_holds_write(OrrNode *node, const OrrCommand *command, uint16_t sl
                            OrrBytes key);
 /* True if data may be written now; otherwise the client is told why not. */
 bool orr_route_may_write(OrrNode *node, uint32_t flags);
+/* False: the command is a flush that waits for the table of open slots, or was refused. */
+bool orr_route_may_flush(OrrNode *node, const OrrCommandContext *context);
 /* True if a read in this slot of the node's shard may have to wait, or go to another node. */
 bool orr_route_may_hold_read(OrrNode *node, uint16_t slot);
 

@@ -376,9 +376,8 @@ is_flush(const OrrCommand *command)
     return strcmp(command->name, "flushall") == 0 || strcmp(command->name, "flushdb") == 0;
 }
 
-/* FLUSHALL must not delete a copy of slots that may be this shard's in a moment. */
 static bool
-waits_to_flush(OrrNode *node, const OrrCommandContext *context)
+has_flush(const OrrCommandContext *context)
 {
     const OrrClient *client = context->client;
     bool runs_queue =
@@ -390,6 +389,31 @@ waits_to_flush(OrrNode *node, const OrrCommandContext *context)
 
         flushes |= is_flush(queued->command);
     }
+    return flushes;
+}
+
+bool
+orr_route_may_flush(OrrNode *node, const OrrCommandContext *context)
+{
+    bool is_of_slot =
+        context->slot_known && g_str_has_suffix(context->command->name, "flushslot");
+    bool is_queued =
+        orr_transaction_is_open(context->client) && !orr_transaction_is_exec(context->command);
+
+    return node->moves->abandoned->len == 0 || is_queued ||
+           !(is_of_slot || has_flush(context)) ||
+           orr_node_prepare_flush(node, is_of_slot
+                                            ? (OrrSlotRange){context->slot, context->slot}
+                                            : (OrrSlotRange){0, ORR_SLOT_COUNT - 1}) ||
+           park(node, context, "TRYAGAIN The replicas have yet to learn of the flush");
+}
+
+/* FLUSHALL must not delete a copy of slots that may be this shard's in a moment. */
+static bool
+waits_to_flush(OrrNode *node, const OrrCommandContext *context)
+{
+    bool flushes = has_flush(context);
+
     if (flushes && !orr_client_park(node, context->client)) {
         orr_reply_error(node->reply, node->era.kind->merges
                                          ? "TRYAGAIN Slots are moving to or from this shard"

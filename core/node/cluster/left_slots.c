@@ -81,9 +81,11 @@ orr_node_mark_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffect
     }
     for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         OrrSlotView before = orr_slotmap_get(node->context.slotmap, slot);
+        bool is_from_other =
+            !orr_id_is_none(&before.shard) && !orr_id_equal(&before.shard, &claim->shard);
 
         if (before.version != 0 && orr_claim_beats(claim, &before.shard, before.version) &&
-            orr_keyspace_count_slot(node->keyspace, slot) == 0 &&
+            (is_from_other || orr_keyspace_count_slot(node->keyspace, slot) == 0) &&
             !orr_node_is_in_transit(node, slot, NULL)) {
             orr_slot_set_put(&node->strays.unsynced, slot, true);
             has_marked = true;

@@ -88,6 +88,24 @@ outdate(OrrNode *node, OrrAbandoned *move, OrrEffects *out)
     }
 }
 
+bool
+orr_node_prepare_flush(OrrNode *node, OrrSlotRange range)
+{
+    bool is_known = true;
+
+    for (guint i = 0; i < node->moves->abandoned->len && orr_node_leads(node); i++) {
+        OrrAbandoned *move = move_at(node->moves, i);
+
+        if (move->slot >= range.first && move->slot <= range.last) {
+            outdate(node, move, node->out);
+            move->table = move->table != 0 ? move->table : node->moves->number;
+            move->holds_flush = !orr_open_is_known(node, ORR_MATES_ELECTABLE, move->table);
+            is_known &= !move->holds_flush;
+        }
+    }
+    return is_known;
+}
+
 void
 orr_node_flushes_slots(OrrNode *node, OrrSlotRange range, OrrEffects *out)
 {
@@ -138,6 +156,10 @@ look_after(OrrNode *node, OrrAbandoned *move, bool is_due, OrrEffects *out)
     if (orr_open_find(node->moves, slot) != NULL || !orr_node_owns(node, slot) ||
         (may_act && orr_dead_is_forgotten(node, &move->shard))) {
         outdate(node, move, out);
+    }
+    if (move->holds_flush && orr_open_is_known(node, ORR_MATES_ELECTABLE, move->table)) {
+        move->holds_flush = false;
+        node->moves->stir = true;
     }
     if (!may_act || node->now.mono_ns < move->again_at ||
         orr_move_primary(node, &move->shard) == NULL || !orr_check_take_turn(node)) {
