@@ -304,6 +304,8 @@ sim_model_add_write(const ModelSight *sight, const ModelEffect *effect, const Mo
         write->lacked_blind = first->blind_ms != 0 &&
                               !orr_tap_has_write(sight->host->host->node, &first->blind_stamp);
     }
+    write->by_owner = orr_slotmap_owns(sim_host_slotmap(sight->host->host), sight->key->slot,
+                                       &sight->host->host->view.shard);
     write->risk = is_in_lost_slot(sight, write) ? MODEL_AT_RISK : MODEL_SAFE;
     g_string_assign(model->scratch, sight->command != NULL ? "" : "an eviction");
     if (sight->command != NULL) {

@@ -149,6 +149,7 @@ typedef struct ModelWrite {
     bool merges; /* its node ran lww */
     bool acknowledged;
     bool by_warming;
+    bool by_owner;        /* Its node owned the slot, and did not merely import it. */
     bool unsynced;        /* its node died before a sync was certain */
     bool is_synced_first; /* Its node had `appendfsync: always` when it was made. */
     bool disk_failed;     /* and its disk lost what was not synced, or was stalled */
