@@ -89,14 +89,21 @@ count_evictions(SimServers *target, guint index)
         sim_servers_call(target, sim_server(target, index), "INFO stats"), "evicted_keys");
 }
 
-/* Takes sim_copy_stamp() of each server; the caller frees the array. */
+typedef struct Stamp {
+    uint64_t number; /* This is from sim_copy_stamp(). */
+    bool owns_slots;
+} Stamp;
+
+/* Takes a Stamp of each server; the caller frees the array. */
 static GArray *
 take_stamps(SimServers *servers)
 {
-    GArray *stamps = g_array_new(FALSE, FALSE, sizeof(uint64_t));
+    GArray *stamps = g_array_new(FALSE, FALSE, sizeof(Stamp));
 
     for (guint i = 0; i < servers->all->len; i++) {
-        uint64_t stamp = sim_copy_stamp(servers, sim_server(servers, i), true);
+        SimServer *server = sim_server(servers, i);
+        Stamp stamp = {sim_copy_stamp(servers, server, true),
+                       sim_server_owns_slots(servers, server)};
 
         g_array_append_val(stamps, stamp);
     }
@@ -124,10 +131,10 @@ count_changed_primaries(SimServers *servers, const GArray *stamps)
     }
     for (guint i = 0; i < stamps->len; i++) {
         SimServer *server = sim_server(servers, i);
+        Stamp stamp = g_array_index(stamps, Stamp, i);
 
-        count += server->is_primary &&
-                 (sim_copy_stamp(servers, server, true) != g_array_index(stamps, uint64_t, i) ||
-                  is_down(servers, server));
+        count += server->is_primary && (sim_copy_stamp(servers, server, true) != stamp.number ||
+                                        (stamp.owns_slots && is_down(servers, server)));
     }
     return count;
 }

@@ -50,8 +50,8 @@ void sim_copy_look(SimCopy *copy, const SimCensus *census);
 void sim_copy_run(SimCopy *copy, const SimCensus *census);
 /* Copies at most SIM_WALK_BATCH_MAX keys of the selected databases, without pace. */
 void sim_copy_keys(SimCopy *copy, const OrrBytes *keys, size_t count);
-/* A number that changes when the server restarts, is flushed or deletes slots, and
- * `with_failovers` also when it has stopped being a primary, if only for a while. */
+/* A number that changes when the server restarts, is flushed, deletes slots or drops writes,
+ * and `with_failovers` also when it has stopped being a primary, if only for a while. */
 uint64_t sim_copy_stamp(SimServers *servers, SimServer *server, bool with_failovers);
 
 #endif
