@@ -399,13 +399,16 @@ orr_route_may_flush(OrrNode *node, const OrrCommandContext *context)
         context->slot_known && g_str_has_suffix(context->command->name, "flushslot");
     bool is_queued =
         orr_transaction_is_open(context->client) && !orr_transaction_is_exec(context->command);
+    OrrSlotRange range = is_of_slot ? (OrrSlotRange){context->slot, context->slot}
+                                    : (OrrSlotRange){0, ORR_SLOT_COUNT - 1};
 
     return node->moves->abandoned->len == 0 || is_queued ||
            !(is_of_slot || has_flush(context)) ||
-           orr_node_prepare_flush(node, is_of_slot
-                                            ? (OrrSlotRange){context->slot, context->slot}
-                                            : (OrrSlotRange){0, ORR_SLOT_COUNT - 1}) ||
-           park(node, context, "TRYAGAIN The replicas have yet to learn of the flush");
+           orr_node_prepare_flush(node, range,
+                                  node->now.mono_ns + 2 * orr_client_park_ns(node)) ||
+           park(node, context,
+                "TRYAGAIN A move was abandoned, so all replicas must learn of this flush. "
+                "Start or forget an absent one");
 }
 
 /* FLUSHALL must not delete a copy of slots that may be this shard's in a moment. */

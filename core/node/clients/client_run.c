@@ -425,7 +425,7 @@ is_admitted(OrrNode *node, OrrClient *client, OrrCommandContext *context,
         reject(node, client, context, at, false);
         return false;
     }
-    if (G_UNLIKELY(kind != ORR_SLOT_ONE ||
+    if (G_UNLIKELY(item->kind != ORR_SLOT_ONE ||
                    (context->command->flags & ORR_COMMAND_ADMIN) != 0) &&
         !orr_route_may_flush(node, context)) {
         if (client->waiting != ORR_CLIENT_WAITS_FOR_KEY) {

@@ -34,8 +34,9 @@ void orr_node_moves_sync(OrrNode *node, OrrEffects *out);
 void orr_node_moves_flush(OrrNode *node, OrrEffects *out);
 /* A client deletes all keys of these slots, so a dead target must not return any. */
 void orr_node_flushes_slots(OrrNode *node, OrrSlotRange range, OrrEffects *out);
-/* False: that flush must wait until the disk and the replicas know of it. */
-bool orr_node_prepare_flush(OrrNode *node, OrrSlotRange range);
+/* False: that flush must wait until the disk and the replicas know of it. It runs before
+ * `until_ns`, or never. */
+bool orr_node_prepare_flush(OrrNode *node, OrrSlotRange range, OrrTime until_ns);
 /* Nothing is on the move any more: the node leaves its cluster. */
 void orr_node_moves_reset(OrrNode *node, OrrEffects *out);
 /* The slot has been given or taken: it is not on the move any more. */

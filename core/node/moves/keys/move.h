@@ -139,10 +139,11 @@ typedef struct OrrAbandoned {
     OrrId shard;
     uint16_t slot;
     bool is_outdated; /* The target must discard its keys. */
+    bool holds_flush; /* A flush waits until the disk and the replicas have `table`. */
     uint64_t asked;   /* the number of the request to discard the keys; or 0 */
-    uint64_t table;   /* The table of this number has `is_outdated`; or 0. */
+    uint64_t table;   /* The table of this number calls the move outdated; or 0. */
     OrrTime again_at;
-    bool holds_flush; /* A flush waits until the disk and the replicas have that table. */
+    OrrTime flush_until; /* Until then the table calls the move outdated for a flush; or 0. */
 } OrrAbandoned;
 
 /* The owner has offered this version of a slot to that shard. */

@@ -6,6 +6,7 @@
  * outdated: a target that returns puts its keys into the loss ledger (ORR_CHECK_DISCARD). */
 #include "node/moves/keys/move_missed.h"
 
+#include "node/data/copies.h"
 #include "node/moves/ranges/ranges.h"
 
 #define QUESTIONS_PER_ROUND 32u
@@ -88,19 +89,52 @@ outdate(OrrNode *node, OrrAbandoned *move, OrrEffects *out)
     }
 }
 
+/* The flush may yet be refused. So only the table calls the move outdated, and only for a
+ * while. */
+static bool
+announce_flush(OrrNode *node, OrrAbandoned *move, OrrTime until_ns)
+{
+    bool is_news = !move->is_outdated && move->flush_until == 0;
+
+    move->flush_until = until_ns;
+    if (is_news) {
+        orr_open_changed(node, node->out);
+    }
+    move->table = move->table != 0 ? move->table : node->moves->number;
+    move->holds_flush = !orr_open_is_known(node, ORR_MATES_ELECTABLE, move->table);
+    return !move->holds_flush;
+}
+
+static void
+follow_flush(OrrNode *node, OrrAbandoned *move, OrrEffects *out)
+{
+    if (move->holds_flush && orr_open_is_known(node, ORR_MATES_ELECTABLE, move->table)) {
+        move->holds_flush = false;
+        node->moves->stir = true;
+    }
+    if (!move->is_outdated && move->flush_until != 0 &&
+        node->now.mono_ns >= move->flush_until) {
+        move->flush_until = 0;
+        move->table = 0;
+        move->holds_flush = false;
+        orr_open_changed(node, out);
+    }
+}
+
 bool
-orr_node_prepare_flush(OrrNode *node, OrrSlotRange range)
+orr_node_prepare_flush(OrrNode *node, OrrSlotRange range, OrrTime until_ns)
 {
     bool is_known = true;
 
-    for (guint i = 0; i < node->moves->abandoned->len && orr_node_leads(node); i++) {
+    if (!orr_node_leads(node) || !node->era.kind->streams || orr_mates_are_caches(node)) {
+        return true;
+    }
+    for (guint i = 0; i < node->moves->abandoned->len; i++) {
         OrrAbandoned *move = move_at(node->moves, i);
 
-        if (move->slot >= range.first && move->slot <= range.last) {
-            outdate(node, move, node->out);
-            move->table = move->table != 0 ? move->table : node->moves->number;
-            move->holds_flush = !orr_open_is_known(node, ORR_MATES_ELECTABLE, move->table);
-            is_known &= !move->holds_flush;
+        if (move->slot >= range.first && move->slot <= range.last &&
+            !orr_dead_is_forgotten(node, &move->shard)) {
+            is_known &= announce_flush(node, move, until_ns);
         }
     }
     return is_known;
@@ -157,10 +191,7 @@ look_after(OrrNode *node, OrrAbandoned *move, bool is_due, OrrEffects *out)
         (may_act && orr_dead_is_forgotten(node, &move->shard))) {
         outdate(node, move, out);
     }
-    if (move->holds_flush && orr_open_is_known(node, ORR_MATES_ELECTABLE, move->table)) {
-        move->holds_flush = false;
-        node->moves->stir = true;
-    }
+    follow_flush(node, move, out);
     if (!may_act || node->now.mono_ns < move->again_at ||
         orr_move_primary(node, &move->shard) == NULL || !orr_check_take_turn(node)) {
         return;

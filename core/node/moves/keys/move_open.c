@@ -194,7 +194,8 @@ orr_open_encode(const OrrNode *node)
     for (guint i = 0; i < moves->abandoned->len; i++) {
         const OrrAbandoned *move = &g_array_index(moves->abandoned, OrrAbandoned, i);
 
-        orr_open_add_entry(bytes, move->slot, ABANDONED, &move->shard, move->is_outdated);
+        orr_open_add_entry(bytes, move->slot, ABANDONED, &move->shard,
+                           move->is_outdated || move->flush_until != 0);
     }
     if (moves->search.is_running) {
         orr_open_add_entry(bytes, 0, SEARCH, &ORR_ID_NONE, moves->search.groups);
