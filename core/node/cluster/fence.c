@@ -472,9 +472,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
         orr_election_renew(node->election, node->now.mono_ns); /* that was for its vote only */
     }
     orr_node_warn_of_loss(node, out);
-    if (node->strays.missed.count > 0 && !orr_node_is_primary(node)) {
-        orr_node_confirm_left_slots(node);
-    }
+    orr_node_settle_left_slots(node, out);
     node->context.behind = fence == ORR_FENCE_BEHIND;
     node->context.yielding = fence == ORR_FENCE_PAUSED || fence == ORR_FENCE_BEHIND;
     if (fence == node->role.fence) {

@@ -23,25 +23,33 @@ persist_mark(OrrNode *node)
 }
 
 /* A log that has begun anew counts only with its snapshot. */
+static bool
+has_whole_log(const OrrNode *node)
+{
+    return !node->data.disk_failed && !node->data.log_file.restarting;
+}
+
 static void
 on_deletes_synced(void *owner, OrrStatus status, uint64_t round, OrrNow now, OrrEffects *out)
 {
     OrrNode *node = owner;
 
-    if (status == ORR_OK && round == node->strays.sync_round && !node->data.disk_failed &&
-        !node->data.log_file.restarting) {
+    if (round != node->strays.sync_round) {
+        return;
+    }
+    node->strays.awaits_log = status != ORR_OK || !has_whole_log(node);
+    if (!node->strays.awaits_log) {
         node->strays.unsynced = (OrrSlotSet){0};
         persist_mark(node);
         (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
     }
 }
 
-void
-orr_node_sync_left_slots(OrrNode *node, OrrEffects *out)
+/* Syncs the log, and then takes OrrStrays.unsynced out of the stored mark. */
+static void
+sync_deletes(OrrNode *node, OrrEffects *out)
 {
-    if (node->strays.unsynced.count == 0) {
-        return;
-    }
+    node->strays.awaits_log = false;
     orr_node_flush_data(node, out);
     (void)orr_node_sync_data(node, out);
     uint64_t op = MAX(node->data.log_file.op, node->data.log_file.sync_op);
@@ -55,12 +63,23 @@ orr_node_sync_left_slots(OrrNode *node, OrrEffects *out)
 }
 
 void
+orr_node_settle_left_slots(OrrNode *node, OrrEffects *out)
+{
+    if (node->strays.missed.count > 0 && !orr_node_is_primary(node)) {
+        orr_node_confirm_left_slots(node);
+    }
+    if (node->strays.awaits_log && has_whole_log(node)) {
+        sync_deletes(node, out);
+    }
+}
+
+void
 orr_node_clear_left_slots(OrrNode *node)
 {
     if (node->strays.missed.count > 0) {
         add_all(&node->strays.unsynced, &node->strays.missed);
         node->strays.missed = (OrrSlotSet){0};
-        orr_node_sync_left_slots(node, node->out);
+        sync_deletes(node, node->out);
     }
 }
 
@@ -93,7 +112,7 @@ orr_node_mark_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffect
     }
     if (has_marked) {
         persist_mark(node);
-        orr_node_sync_left_slots(node, out);
+        sync_deletes(node, out);
     }
 }
 

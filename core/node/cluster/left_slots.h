@@ -16,7 +16,7 @@ void orr_node_confirm_left_slots(OrrNode *node);
 void orr_node_clear_left_slots(OrrNode *node);
 /* A cache waits for no disk, so its log may still have old keys of a slot that it gains. */
 void orr_node_mark_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
-/* Syncs the log, and then takes OrrStrays.unsynced out of the stored mark. */
-void orr_node_sync_left_slots(OrrNode *node, OrrEffects *out);
+/* Call it after each change of the node's state. */
+void orr_node_settle_left_slots(OrrNode *node, OrrEffects *out);
 
 #endif

@@ -3,7 +3,6 @@
 #include "base/like.h"
 #include "election/kinds.h"
 #include "node/internal.h"
-#include "node/rebalance/keeper.h"
 
 static bool
 runs_epoch_vote(const OrrNode *node)
@@ -48,15 +47,6 @@ has_heard_enough(const OrrNode *node)
         unheard += is_unheard(node, members->list[i]);
     }
     return unheard == 0 || 2 * unheard < others;
-}
-
-bool
-orr_new_disk_may_lack_plan(const OrrNode *node)
-{
-    const OrrContext *context = &node->context;
-
-    return context->is_recovering || context->restore_stage == ORR_RESTORE_ASKS_MAP ||
-           (context->may_lack_grants && node->now.mono_ns < node->rebalance->behind_until);
 }
 
 /* A restored node has a stricter rule. */

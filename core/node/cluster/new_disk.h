@@ -15,8 +15,6 @@
 
 /* Call it before the node acts on the pulse. */
 void orr_new_disk_on_pulse(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse);
-/* True while this voter may have forgotten a plan that other voters still have. */
-bool orr_new_disk_may_lack_plan(const OrrNode *node);
 /* Ends the recovery if enough voters have been heard. */
 void orr_new_disk_settle(OrrNode *node);
 /* A voter whose map this voter waits for; or NULL. */

@@ -39,6 +39,7 @@ typedef struct OrrStrays {
     /* STATE counts these slots as missed until the disk has the deletes of their old keys. */
     OrrSlotSet unsynced;
     uint64_t sync_round; /* Only the last sync for them counts. */
+    bool awaits_log;     /* That sync has met a failed log, or one without its snapshot. */
     /* An operator has assigned these slots anew while a shard was dead, and some shard has yet
      * to say that it has no keys of them (move_missed.c). */
     OrrSlotSet assigned;

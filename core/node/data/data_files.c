@@ -4,7 +4,6 @@
 #include "data/log_node.h"
 #include "data/replication_node.h"
 #include "membership/tell.h"
-#include "node/cluster/left_slots.h"
 #include "node/internal.h"
 
 static OrrLogMeta
@@ -211,7 +210,6 @@ end_restart(OrrNode *node, OrrEffects *out)
         orr_node_promise_again(node, out);
         orr_node_unpark(node);
     }
-    orr_node_sync_left_slots(node, out);
 }
 
 static void

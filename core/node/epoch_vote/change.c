@@ -1,6 +1,5 @@
 /* change.c - changes the plan in two rounds with the voters: see rounds.h. */
 #include "node/base/proposals.h"
-#include "node/cluster/new_disk.h"
 #include "node/epoch_vote/kind.h"
 
 #define CHANCE_BITS                                                                            \
@@ -128,7 +127,7 @@ on_own_stored(void *owner, OrrStatus status, uint64_t round, OrrNow now, OrrEffe
     (void)now;
     (void)out;
     if (status == ORR_OK && round == round_of(&orr_vote_state(node)->change) &&
-        !orr_new_disk_may_lack_plan(node)) {
+        orr_store_may_promise(node)) {
         agree(node, orr_node_self(node));
     }
 }

@@ -50,6 +50,8 @@ typedef struct OrrChange {
 void orr_store_adopt(OrrNode *node, const OrrKeptPlan *plan, OrrEffects *out);
 /* Adopts and commits a peer's plan, if it is newer. */
 void orr_store_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out);
+/* False while this voter may have forgotten a plan with its disk. */
+bool orr_store_may_promise(const OrrNode *node);
 void orr_store_promise(OrrNode *node, uint64_t ballot);
 /* Sends the plan to the members; voters answer when they have stored it. */
 void orr_store_spread(OrrNode *node, OrrEffects *out);

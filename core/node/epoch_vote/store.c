@@ -10,7 +10,6 @@
  *   FETCH    version: the sender's stamp
  */
 #include "node/cluster/apply.h"
-#include "node/cluster/new_disk.h"
 #include "node/epoch_vote/kind.h"
 
 /* Bytes that a change sends to members that do not vote; the others fetch the plan. */
@@ -68,6 +67,15 @@ orr_store_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out)
     }
 }
 
+bool
+orr_store_may_promise(const OrrNode *node)
+{
+    const OrrContext *context = &node->context;
+
+    return !context->is_recovering && context->restore_stage != ORR_RESTORE_ASKS_MAP &&
+           !(context->may_lack_grants && node->now.mono_ns < node->rebalance->behind_until);
+}
+
 void
 orr_store_promise(OrrNode *node, uint64_t ballot)
 {
@@ -108,8 +116,7 @@ on_prepare(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects
 {
     OrrChange *self = &orr_vote_state(node)->change;
     OrrMove answer = {.number = move->number,
-                      .verdict =
-                          move->number > self->promised && !orr_new_disk_may_lack_plan(node),
+                      .verdict = move->number > self->promised && orr_store_may_promise(node),
                       .epoch = orr_rebalance_map(node)};
 
     if (answer.verdict != 0) {

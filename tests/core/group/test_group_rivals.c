@@ -303,7 +303,7 @@ test_a_dead_log_does_not_end_a_founding(void)
         int founder = await_founder(rig);
 
         T_REQUIRE(founder != NOBODY);
-        rig_run(rig, run * 10 * MS);
+        rig_run(rig, 10 * MS * run);
         if (run % 2 != 0) {
             rig_kill(rig, (founder + 1) % 3);
         }
