@@ -5,6 +5,7 @@
 
 #include "data/rdb.h"
 
+#define NO_SETTINGS "*0\r\n+cluster_state:ok\r\n" /* These answers follow that of INFO. */
 #define PRIMARY "role:master\r\n"
 #define NO_MAP "-ERR This instance has cluster support disabled\r\n"
 #define TWO_SHARDS                                                                             \
@@ -87,7 +88,7 @@ rig_of(const char *map, const char *fields)
     wait_ms(&rig, 0);
     answer(&rig, 0, map);
     for (uint32_t node = rig.requests; node-- > 0;) {
-        answer_info(&rig, node, "", fields, "*0\r\n");
+        answer_info(&rig, node, "", fields, NO_SETTINGS);
     }
     T_EQ(orr_warm_status(rig.warm)->state, ORR_WARM_OPEN);
     return rig;
@@ -228,7 +229,7 @@ test_old_room_does_not_count(void)
     load(&rig, "a", 0);
     wait_ms(&rig, 0);
     T_FALSE(has_sent(&rig, "SET"));
-    answer_info(&rig, 0, "", PRIMARY "maxmemory:100000\r\nused_memory:86000\r\n", "*0\r\n");
+    answer_info(&rig, 0, "", PRIMARY "maxmemory:100000\r\nused_memory:86000\r\n", NO_SETTINGS);
 
     T_EQ(rig.requests, 0);
     T_EQ(orr_warm_status(rig.warm)->counts.no_room, 1);
@@ -321,7 +322,7 @@ test_a_stale_ask_is_not_followed(void)
         if (is_stale) {
             rig.now.mono_ns += ORR_NS_PER_S; /* The host was suspended. */
         }
-        answer_info(&rig, 1, "", PRIMARY, "*0\r\n");
+        answer_info(&rig, 1, "", PRIMARY, NO_SETTINGS);
 
         T_EQ(rig.requests, 1);
         T_EQ(has_sent(&rig, "ASKING"), !is_stale);
