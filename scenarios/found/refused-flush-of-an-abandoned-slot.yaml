@@ -1,5 +1,5 @@
-# A source has abandoned a move, and refuses a flush for its syntax. The target returns with the only copy of a key,
-# and was told to discard it.
+# A source has abandoned a move, refuses a flush for its syntax, and dies. The target returns with the only copy of a
+# key, and was told to discard it.
 #
 # Source: a review of the code.
 #
@@ -27,5 +27,6 @@ timeline:
   - 3s: kill n4
   - 5s: admin n1 CLUSTER SETSLOT 3300 STABLE
   - 7s: admin n1 FLUSHALL NOW
+  - 7.5s: kill n1
   - 11s: start n4
-  - 15s: expect n1 answers GET {b}x -> old, GET b -> old
+  - 15s: expect n5 answers GET {b}x -> old, GET b -> old

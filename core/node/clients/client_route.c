@@ -395,20 +395,22 @@ has_flush(const OrrCommandContext *context)
 bool
 orr_route_may_flush(OrrNode *node, const OrrCommandContext *context)
 {
+    if (node->moves->abandoned->len == 0 || (orr_transaction_is_open(context->client) &&
+                                             !orr_transaction_is_exec(context->command))) {
+        return true;
+    }
     bool is_of_slot =
         context->slot_known && g_str_has_suffix(context->command->name, "flushslot");
-    bool is_queued =
-        orr_transaction_is_open(context->client) && !orr_transaction_is_exec(context->command);
     OrrSlotRange range = is_of_slot ? (OrrSlotRange){context->slot, context->slot}
                                     : (OrrSlotRange){0, ORR_SLOT_COUNT - 1};
 
-    return node->moves->abandoned->len == 0 || is_queued ||
-           !(is_of_slot || has_flush(context)) ||
+    return !(is_of_slot || has_flush(context)) ||
+           !orr_ends_as_flush(context, is_of_slot ? 3 : 1) ||
            orr_node_prepare_flush(node, range,
                                   node->now.mono_ns + 2 * orr_client_park_ns(node)) ||
            park(node, context,
                 "TRYAGAIN A move was abandoned, so all replicas must learn of this flush. "
-                "Start or forget an absent one");
+                "Retry at once, and start or forget an absent replica");
 }
 
 /* FLUSHALL must not delete a copy of slots that may be this shard's in a moment. */

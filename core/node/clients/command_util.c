@@ -545,3 +545,12 @@ orr_scan_options(OrrCommandContext *context, size_t from, bool of_keys, OrrScanO
     }
     return true;
 }
+
+bool
+orr_ends_as_flush(const OrrCommandContext *context, size_t count)
+{
+    OrrBytes last = context->args[context->arg_count - 1];
+
+    return context->arg_count ==
+           count + (orr_arg_is(last, "async") || orr_arg_is(last, "sync"));
+}

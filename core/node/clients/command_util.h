@@ -21,6 +21,8 @@
 
 /* True if the word is `text` (lower case), in any case. */
 bool orr_arg_is(OrrBytes word, const char *text);
+/* True if the command ends after `count` words, or after a further SYNC or ASYNC. */
+bool orr_ends_as_flush(const OrrCommandContext *context, size_t count);
 
 /* The slot of a key: known already, for the first one of a call. */
 uint16_t orr_key_slot(const OrrCommandContext *context, OrrBytes key);

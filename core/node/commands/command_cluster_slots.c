@@ -566,13 +566,12 @@ orr_cluster_flushslot(OrrCommandContext *context)
 {
     g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     const OrrSlotMap *map = orr_command_node(context)->context.slotmap;
-    OrrBytes last = context->args[context->arg_count - 1];
 
     if (!context->slot_known) {
         orr_reply_error(context->reply, "ERR Invalid or out of range slot");
         return;
     }
-    if (context->arg_count != 3u + (orr_arg_is(last, "async") || orr_arg_is(last, "sync"))) {
+    if (!orr_ends_as_flush(context, 3)) {
         orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
         return;
     }

@@ -341,9 +341,7 @@ run_flush(OrrCommandContext *context)
     static const uint8_t ALL_SLOTS[4] = {0, 0, 0xff, 0x3f};
     OrrRecord record = {.kind = ORR_RECORD_FLUSH, .value = {ALL_SLOTS, sizeof ALL_SLOTS}};
 
-    if (context->arg_count > 2 ||
-        (context->arg_count == 2 && !orr_arg_is(context->args[1], "async") &&
-         !orr_arg_is(context->args[1], "sync"))) {
+    if (!orr_ends_as_flush(context, 1)) {
         orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
         return;
     }

@@ -64,7 +64,7 @@ orr_abandoned_is_outdated(const OrrMoves *moves, uint16_t slot, const OrrId *sha
 {
     const OrrAbandoned *move = find(moves, slot, shard);
 
-    return move != NULL && move->is_outdated;
+    return move != NULL && (move->is_outdated || move->flush_until != 0);
 }
 
 const OrrAbandoned *
@@ -204,7 +204,7 @@ look_after(OrrNode *node, OrrAbandoned *move, bool is_due, OrrEffects *out)
         orr_check_ask_all(
             node, &move->shard,
             (OrrMove){.number = move->asked, .slot = slot, .flags = ORR_CHECK_DISCARD}, out);
-    } else if (!orr_ranges_reserve(node, slot)) {
+    } else if (move->flush_until == 0 && !orr_ranges_reserve(node, slot)) {
         orr_back_open_and_begin(node, slot, move->shard, out);
     }
 }
