@@ -285,12 +285,17 @@ bool
 orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out)
 {
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
-    bool has_old_keys = open != NULL ? open->state == ORR_OPEN_IMPORTING &&
-                                           orr_id_equal(&open->peer, &peer->shard->id)
-                                     : orr_slot_set_has(&node->moves->called_off, slot);
+    bool has_old_keys =
+        open != NULL ? open->state == ORR_OPEN_IMPORTING &&
+                           (orr_id_equal(&open->peer, &peer->shard->id) ||
+                            orr_slotmap_owns(node->context.slotmap, slot, &peer->shard->id))
+                     : orr_slot_set_has(&node->moves->called_off, slot);
 
     if (has_old_keys && !orr_node_owns(node, slot)) {
         orr_back_give_up(node, slot, out);
+    } else if (open != NULL && open->state == ORR_OPEN_IMPORTING &&
+               orr_node_may_lose_data(node)) {
+        drop_cells(node, slot, out); /* The import of a later source has taken them over. */
     }
     return orr_mates_confirm_clean(node, out);
 }
