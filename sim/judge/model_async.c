@@ -184,7 +184,8 @@ find_foreign_successor(const ModelSight *sight, guint index)
     for (guint i = index + 1; i < writes->len && sight->found->type != MODEL_NONE; i++) {
         const ModelWrite *later = model_write_at(writes, i);
 
-        if (later->host != SIM_NONE && later->by_owner && later->shard != sight->host->shard &&
+        if (later->host != SIM_NONE && later->by_owner && later->effect.act != MODEL_EVICTS &&
+            later->shard != sight->host->shard &&
             has_stayed_with_writer(sight->host->model, later)) {
             return later;
         }
