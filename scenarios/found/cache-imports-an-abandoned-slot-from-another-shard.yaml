@@ -4,14 +4,14 @@
 #
 # Source: the hunt.
 #
-# Shows: a cache drops its copies when an import changes its source.
+# Shows: a cache discards its copies although its import has changed its source.
 #
 # Must hold: the deleted key stays deleted.
 
 scenario: cache imports an abandoned slot from another shard
 version: 1
 source: the hunt
-shows: a cache drops its copies when an import changes its source
+shows: a cache discards its copies although its import has changed its source
 holds: the deleted key stays deleted
 run: 20s
 cluster:

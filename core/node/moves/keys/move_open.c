@@ -439,10 +439,6 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     if (same) {
         return;
     }
-    /* Only the first source could tell a cache that the keys from it are outdated. */
-    open->has_stale_keys |= open->number != 0 && open->state == ORR_OPEN_IMPORTING &&
-                            state == ORR_OPEN_IMPORTING && !orr_id_equal(&open->peer, peer) &&
-                            orr_node_may_lose_data(node);
     open->effective = open->effective && state != ORR_OPEN_MIGRATING &&
                       open->state != ORR_OPEN_MIGRATING && orr_id_equal(&open->peer, peer);
     if (open->number == 0) {
